@@ -86,7 +86,7 @@ struct SharingOption: ParsableArguments {
     @Flag(
         inversion: .prefixedNo,
         help:
-            "Keep the keyring in the secret manager of AWS or GCE, as is the default, so that no computer has the only copy."
+            "Keep the keyring in the secret manager beside the store, as is the default, so that no computer has the only copy."
     )
     var shareKeyring: Bool?
 }

@@ -94,8 +94,7 @@ import Testing
             let machines = try await bench.aws(for: ClusterRepository(store: bench.store, keyringDirectory: nil))
                 .inventory(of: "demo.example.com").machines
             let taken = try #require(machines.first { $0.role == .node }).zone
-            let kept = taken == "us-east-1a" ? "us-east-1b" : "us-east-1a"
-            try await bench.succeed("set ig nodes spec.subnets=[\"\(kept)\"]")
+            try await bench.succeed("unset ig nodes spec.subnets[\(taken == "us-east-1a" ? 0 : 1)]")
             try await bench.succeed("update cluster --target store --yes")
             let refused = await bench.run("update cluster --yes")
             #expect(refused.code == 1 && refused.notes.contains("nor checked for local volumes"), "\(refused.text)")

@@ -45,7 +45,7 @@ struct AWSNetworkTests {
             try await bench.succeed("set cluster spec.subnets[0].egress=\(address)")
             #expect(await bench.run("update cluster --yes").notes.contains("but that is the cluster's own"))
 
-            try await bench.counted("delete cluster --yes", atMost: 75)
+            try await bench.counted("delete cluster --yes", atMost: 99)
             #expect(try await bench.left() == [])
         }
     }

@@ -18,8 +18,8 @@ struct AWSTests {
     private static let create = "create cluster --zones us-east-1c"
     private static let unchanged = "No changes need to be applied\n"
     /// A network, its gateway and DHCP options, two volumes, templates, groups, roles and profiles, the secret, three
-    /// machines and the two disks that moto gives each.
-    private static let resourceCount = 23
+    /// machines, the two disks that moto gives each, and the queue with its four rules.
+    private static let resourceCount = 28
 
     @Test("a cluster is created, changed and deleted with exact plans and few calls", .tier(.aws)) func life()
         async throws
@@ -32,7 +32,7 @@ struct AWSTests {
             var plans = try await bench.succeed("update cluster")
             try await bench.succeed("update cluster --yes")
             #expect(try await bench.left().count == Self.resourceCount)
-            #expect(try await bench.counted("update cluster", atMost: 43) == Self.unchanged)
+            #expect(try await bench.counted("update cluster", atMost: 44) == Self.unchanged)
             for (object, old, new) in Self.changes {
                 try #require(await bench.edit(object, old, new).code == 0)
                 plans += "\n# \(new)\n" + (try await bench.succeed("update cluster"))
@@ -57,13 +57,13 @@ struct AWSTests {
             #expect(await bench.run("update cluster --yes").notes.contains("spec.networkCIDR"))
             let elsewhere = await bench.run("delete cluster --external --region eu-west-1 --yes")
             #expect(elsewhere.notes.contains("is not in eu-west-1"), "\(elsewhere.text)")
-            try await bench.counted("delete cluster --yes", atMost: 53)
+            try await bench.counted("delete cluster --yes", atMost: 77)
             #expect(try await bench.left() == [])
 
             // Counted last, since the templates above had already published a generation and created the secret.
             try await bench.succeed(Self.create)
-            try await bench.counted("update cluster --yes", atMost: 116)
-            #expect(try await bench.counted("update cluster", atMost: 43) == Self.unchanged)
+            try await bench.counted("update cluster --yes", atMost: 120)
+            #expect(try await bench.counted("update cluster", atMost: 44) == Self.unchanged)
         }
     }
 
