@@ -57,7 +57,7 @@ package struct DeletionGuard: Sendable {
 
     /// Throws unless the machines may go once they are drained, and returns what becomes of their volumes.
     ///
-    /// - Parameter awaitingAPI: `false` if the caller will wait for the API itself, and ask again before it deletes.
+    /// Without `awaitingAPI`, the caller has to wait for the API itself, and ask again before it deletes.
     @discardableResult
     package func require(awaitingAPI: Bool = true, progress: (String) -> Void) async throws -> [String] {
         if let lastControlPlane { throw lastControlPlane }
@@ -91,6 +91,7 @@ package struct DeletionGuard: Sendable {
     ///   - limit: How long pods may take to leave.
     ///   - isOptional: Whether the operator has said to go on if pods do not leave.
     ///   - progress: Is told what happens.
+    /// - Throws: ``CommandFailure`` if a machine has to stay.
     package func drain(
         _ names: [String],
         within limit: Duration = RolloutOptions().drainTimeout,
@@ -121,7 +122,9 @@ package struct DeletionGuard: Sendable {
 
     private func api() async throws -> any KubernetesAPI { try await world.kubeAPI(of: cluster, in: repository) }
 
-    /// One answer of the API. Whoever has the catalogue's provisioner is stopped by its volumes even with `--cloudonly`.
+    /// One answer of the API.
+    ///
+    /// Whoever has the catalogue's provisioner is stopped by its volumes even with `--cloudonly`.
     private func volumes() async throws -> [LocalVolume] {
         guard !machines.isEmpty, !isCloudOnly || cluster.hasLocalPathProvisioner else { return [] }
         let api = try await api()

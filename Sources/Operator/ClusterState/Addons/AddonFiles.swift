@@ -71,7 +71,7 @@ struct AddonFiles {
         }
         let remedy =
             "try again, or copy \(file.url) to \(file.path) in the file repository or one of spec.assets.mirrors;"
-            + " kopslite get assets --copy --to URL copies all files; to do without it, give it enabled: false in spec.addonOverrides"
+            + " get assets --copy copies all such files; to do without it, give it enabled: false in spec.addonOverrides"
         guard !hasFailed else {
             throw Failure(
                 .transient,

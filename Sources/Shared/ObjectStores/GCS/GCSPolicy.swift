@@ -56,7 +56,9 @@ package struct GCSPolicy {
         return ["bindings": .array(all)]
     }
 
-    /// It has no logic operator. What is extracted is empty unless the name is there, and the generation's number otherwise.
+    /// It has no logic operator.
+    ///
+    /// What is extracted is empty unless the name is there, and the generation's number otherwise.
     private func exclusion(of exception: String, from rule: StoreAccess.Rule) -> String {
         let pieces = location.path(rule).split(separator: "*")
         return "resource.name.extract(\(name("\(pieces[0]){part}\(pieces[1])\(exception.filter { $0 != "*" })"))) == ''"
