@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import Clouds
 import ClusterAPI
 import Core
 import Foundation
@@ -89,17 +88,17 @@ import Testing
 
     @Test func aZoneIsNotTakenFromAGroupUnseenEvenIfThatIsPublished() async throws {
         try await AWSBench.run { bench in
-            try await bench.succeed("create cluster --zones us-east-1a,us-east-1b --kubernetes-version 1.20.2")
-            try await bench.converge()
-            let machines = try await bench.aws(for: ClusterRepository(store: bench.store, keyringDirectory: nil))
-                .inventory(of: "demo.example.com").machines
-            let taken = try #require(machines.first { $0.role == .node }).zone
-            try await bench.succeed("unset ig nodes spec.subnets[\(taken == "us-east-1a" ? 0 : 1)]")
-            try await bench.succeed("update cluster --target store --yes")
-            let refused = await bench.run("update cluster --yes")
+            var bench = bench
+            bench.variables["KOPSLITE_COMPAT"] = "kopslite"
+            let world = try await AWSFleetWorld(bench, zones: ["a", "b", "c"], workers: 2)
+            // moto launches all machines of a group in its first subnet.
+            try await world.succeed("unset ig nodes spec.subnets[0]")
+            try await world.succeed("update cluster --target store --yes")
+            await world.fleet.pretend(outage: .away)
+            let refused = await world.run("update cluster --yes")
             #expect(refused.code == 1 && refused.notes.contains("nor checked for local volumes"), "\(refused.text)")
-            try await bench.succeed("update cluster --yes --cloudonly")
-            try await bench.converge()
+            try await world.succeed("update cluster --yes --cloudonly")
+            try await world.succeed("update cluster --yes")
         }
     }
 
