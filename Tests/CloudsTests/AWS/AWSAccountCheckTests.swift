@@ -52,7 +52,10 @@ struct AWSAccountCheckTests {
     {
         try await AWSBench.run { bench in
             let session = try await signIn(to: bench)
-            try await session.succeed("create cluster --zones us-east-1c")
+            // The handler's queue cannot be planned without the account's ID, which is denied below.
+            try await session.succeed(
+                "create cluster --zones us-east-1c --set spec.nodeTerminationHandler.enabled=false"
+            )
             let refused = await session.run("update cluster --yes")
             #expect(refused.notes.contains(#""Action": ["iam:PassRole"]"#), "\(refused.text)")
             #expect(try await bench.left() == ["admin"])

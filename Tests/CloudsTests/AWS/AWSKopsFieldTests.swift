@@ -24,6 +24,7 @@ struct AWSKopsFieldTests {
             var documents = try YamlDocument.all(in: shown, file: "f").map(\.value)
             let fields: [String: JSONValue] = [
                 "api.loadBalancer.class": "Classic", "topology.dns.type": "Public",
+                "addonOverrides": DefaultAddons.overrides(for: "--zones us-east-1a"),
                 "topology.bastion.bastionPublicName": "door.demo.example.com", "iam.allowContainerRegistry": true,
                 "additionalPolicies.control-plane": #"[{"Effect": "Allow", "Action": "sns:Publish", "Resource": "*"}]"#,
                 "nodeTerminationHandler": [

@@ -18,7 +18,6 @@ import Testing
     /// What only kops writes, by the start of `TYPE.NAME`, with the reasons.
     private static let onlyKops: [String: [String]] = [
         "update signs and writes the state itself": ["aws_s3_object."],
-        "draining has to be asked for": ["aws_autoscaling_lifecycle_hook.", "aws_cloudwatch_event_", "aws_sqs_queue."],
         "kops' test passes a key that the file lacks": ["aws_key_pair."],
         "a cluster needs no hosted zone, and the file names none": ["aws_route53_record."],
         "no route for IPv6 without an ipv6CIDR": ["aws_route.route-__"],
@@ -27,7 +26,7 @@ import Testing
     /// Rules differ as well, since etcd has other ports.
     private static let renamed = [
         "aws_route.", "aws_security_group_rule.", "aws_lb.", "aws_lb_listener.", "aws_route_table_association.",
-        "aws_vpc_ipv4_cidr_block_association.",
+        "aws_vpc_ipv4_cidr_block_association.", "aws_autoscaling_lifecycle_hook.",
     ]
     /// What only kopslite writes.
     private static let onlyOurs: [String: [String]] = [
@@ -50,7 +49,8 @@ import Testing
         defer { try? FileManager.default.removeItem(atPath: out) }
         try await AWSBench.run { bench in
             let specs = try Self.runnable(String(contentsOfFile: "\(folder)/in-v1alpha2.yaml", encoding: .utf8))
-            try await bench.succeed("create -f kops.yaml", input: specs)
+            let file = DefaultAddons.leavingOut(of: "us-east-1a", inFile: specs)
+            try await bench.succeed("create -f kops.yaml", input: file)
             try await bench.succeed("update cluster \(example).example.com --target terraform --out \(out) --yes")
         }
         let (theirs, ours) = (try Self.names(in: folder), try Self.names(in: out))

@@ -54,7 +54,8 @@ struct GCETerraformTests {
             .replacing("a=b:c", with: "a=b:NoSchedule")
             .replacing("\n  channel:", with: "\n  assets: {fileRepository: \(RepositoryHTTP.url)}\n  channel:")
             let name = try #require(specs.firstMatch(of: /\n  name: (\S+)/)).1
-            try await bench.world.run("create -f kops.yaml", input: specs)
+            let file = DefaultAddons.leavingOut(of: "us-central1-a", inFile: specs)
+            try await bench.world.run("create -f kops.yaml", input: file)
             try await bench.world.run("update cluster \(name) --target terraform --out \(out) --yes")
             #expect(
                 try await bench.world.run("update cluster \(name) --target terraform --out \(out)")

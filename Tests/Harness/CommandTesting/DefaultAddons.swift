@@ -8,13 +8,21 @@ enum DefaultAddons {
         let words = line.split(separator: " ").map(String.init)
         let isSilent = !["--dry-run", "addonOverrides", "assets.mirrors"].contains(where: line.contains)
         guard line.hasPrefix("create cluster"), isSilent, !names(for: line).isEmpty else { return words }
-        let list = names(for: line).map { #"{"name":"\#($0)","enabled":false}"# }.joined(separator: ",")
-        return words + ["--set", "spec.addonOverrides=[\(list)]"]
+        return words + ["--set", "spec.addonOverrides=\(list(for: line))"]
+    }
+
+    /// One of kops' files, whose cluster does without those of a zone's cloud.
+    static func leavingOut(of zone: String, inFile text: String) -> String {
+        text.replacing("\n  channel:", with: "\n  addonOverrides: \(list(for: "--zones \(zone)"))\n  channel:")
     }
 
     /// The `addonOverrides` that do without those of the cloud whose zones a command line names.
     static func overrides(for line: String) -> JSONValue {
         .array(names(for: line).map { ["name": .string($0), "enabled": false] })
+    }
+
+    private static func list(for line: String) -> String {
+        "[" + names(for: line).map { #"{"name":"\#($0)","enabled":false}"# }.joined(separator: ",") + "]"
     }
 
     private static func names(for line: String) -> [String] {
