@@ -20,7 +20,6 @@ extension Run {
         }
         var turn = ControlPlaneTurn(api: api) { Date() }
         turn.survey = { try await ControlPlaneProbe(of: nodeState.inputs().config, on: node, http: http).survey() }
-        turn.hasReleasedAgents = { try await nodeState.inputs().config.hasSuccessor }
         return turn
     }
 

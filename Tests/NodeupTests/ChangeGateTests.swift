@@ -142,12 +142,8 @@ struct ChangeGateTests {
         #expect(api.trial(of: "a") == nil)
     }
 
-    @Test(arguments: [nil, FeatureLevel.turns, .urgency]) func aRollingUpdateOfAnyReleaseHoldsAMachine(
-        level: FeatureLevel?
-    )
-        async throws
-    {
-        try await api.annotate("a", with: [TrialNode.holdAnnotation: .string(new.config.digest(for: level))])
+    @Test func aRollingUpdateHoldsAMachine() async throws {
+        try await api.annotate("a", with: [TrialNode.holdAnnotation: .string(TrialSettings(new.config).digest)])
         let a = try await machine("a")
         #expect(try await decision(a, new).contains("rolling update"))
         #expect(try await decision(a, urgent(new)) == "proceeds")

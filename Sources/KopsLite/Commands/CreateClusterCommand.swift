@@ -165,12 +165,6 @@ struct CreateClusterCommand: ContextCommand {
             plain.currentReleases = []
             return try specs(of: plain, with: preset, in: repository)
         }
-        // Scripts for earlier releases set the fields of the load balancer that --dns-zone implied there.
-        if draft.topology.dnsZone != nil, draft.topology.balancer == nil, cluster.spec.api?.loadBalancer != nil {
-            var balanced = draft
-            balanced.topology.balancer = .public
-            return try specs(of: balanced, with: preset, in: repository)
-        }
         let groups = try draft.groups.map(specOptions.edited)
         let resolved = try ResolvedCluster(
             cluster,

@@ -66,12 +66,6 @@ struct UpdateClusterCommand: ContextCommand {
         if let sshPublicKey {
             try await declareKey(in: sshPublicKey, of: name, in: repository, isConfirmed: yes, context)
         }
-        // Moving a keyring is a write, and no plan can have been approved before it.
-        if yes, approval.expectPlan == nil {
-            for line in try await OlderKeyring(in: repository).adoptOlderKeyring(of: name, in: context.world) {
-                context.console.note(line)
-            }
-        }
         let cluster = try await ClusterResolver(in: repository).resolvedToUpdate(name)
         var request = UpdateRequest(repository: repository, cluster: cluster)
         request.leavesMachines = scope.leavesMachines

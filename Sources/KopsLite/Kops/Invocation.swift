@@ -89,11 +89,7 @@ struct Invocation {
         }
         let isFlag = general.value == nil
         var given = word.value
-        // Earlier releases have taken `--fail-on-drain-error true`.
-        let isFollowed =
-            isFlag
-            ? general.treatment != .same && left.first?.text == "true" : left.first?.text.hasPrefix("--") == false
-        if given == nil, isFollowed { given = left.popFirst()?.text }
+        if given == nil, !isFlag, left.first?.text.hasPrefix("--") == false { given = left.popFirst()?.text }
         let flag = isFlag ? Bool(spelledInGo: given ?? "true") : nil
         guard let value = flag?.description ?? given else { return [word.text] }
         // A script may pass a variable that is empty, which kops takes for no choice.

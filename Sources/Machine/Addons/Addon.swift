@@ -11,8 +11,6 @@ public struct Addon: Sendable, Equatable {
     package var origin = Origin.custom
     /// What its channel asks to have pruned.
     package var pruneRules: [PruneRule] = []
-    /// What releases without an inventory may have applied for it.
-    package var formerObjects: [ObjectReference] = []
 
     /// Who has declared an add-on.
     package enum Origin: String, Sendable, Codable, CaseIterable {

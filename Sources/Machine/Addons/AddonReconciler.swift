@@ -171,7 +171,7 @@ package struct AddonReconciler: Sendable {
         for key in set.released { inventory.addons[key] = nil }
         for addon in addons {
             var record = inventory.addons[addon.key] ?? AddonInventory.Record(owner: set.owner)
-            record.references += addon.references + (record.objects.isEmpty ? addon.formerObjects : [])
+            record.references += addon.references
             record.owner = set.owner
             inventory.addons[addon.key] = record
         }

@@ -72,7 +72,7 @@ package struct ControlPlaneProbe: Sendable {
 
     /// Whether each kind of connection works with at least one other control plane, so that a dead one changes nothing.
     ///
-    /// The inbound ones are left out if no other protokube answers, as released ones never do.
+    /// The inbound ones are left out if no other protokube answers.
     package func links(of address: String) async throws -> [Link: Bool] {
         guard let own = try await survey() else { return [:] }
         let others = own.machines.filter { $0.address != address && $0.isParked != true }

@@ -15,11 +15,11 @@ struct Fallback: Codable, Sendable {
     /// A generation that has failed on this machine.
     struct Rollback: Codable {
         var generation: Int
-        /// The digest of its settings.
+        /// The digest of its settings, without which a nodeup of 0.5.0 takes the file for damaged.
         var settings: String
         /// The digest that also covers its keys and agents; `nil` from older releases.
         var change: String?
-        /// Whether it has other agents, which a revert keeps if the former are of 0.3.0 or older; `nil` means no.
+        /// Whether it has other agents; `nil` means no.
         var changesAgents: Bool?
         var cause: AgentFailure
         /// Whether the way back has been gone to its end.

@@ -24,11 +24,6 @@ extension Offer {
         isNew = fresh.followed.manifest != former.followed.manifest
         additions = new.entries.subtracting(old.entries)
         needsTrial = old.digest != new.digest
-        // A released kopslite holds a machine by its own digest, which says nothing of what that leaves out.
-        for digest in [\NodeConfig.kubeletSettings, \.releasedTrialSettings] {
-            let held = fresh.config[keyPath: digest]
-            if held != former.config[keyPath: digest] { holds.append(held) }
-        }
         switch DisruptiveChange(from: former.config, to: fresh.config) {
         case .drain: disruption = .drain
         case .replacement: disruption = .replacement

@@ -27,8 +27,6 @@ struct Reachability {
         }
         do {
             all += try await inputs.config.role == .node ? kubelet(of: inputs) : peers(of: inputs, since: fallback)
-        } catch let error as KubeError where error.code == 403 {
-            // A released kopslite has published the generation, and lets no worker read the Lease.
         } catch {
             let failure = Failure(.waiting, code: "check-failed", "nodeup cannot check its connections", cause: error)
             all.append(Symptom(.unknown, of: "connections", failure))

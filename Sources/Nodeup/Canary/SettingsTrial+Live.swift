@@ -17,8 +17,7 @@ extension SettingsTrial {
         let node = run.node
         let boot = inputs.boot
         let turn = Self.turn(of: inputs, after: former ?? inputs.config, on: node)
-        var admission = TrialAdmission(of: boot.instance, at: boot.address, role: inputs.config.role, turn: turn)
-        admission.hasGrants = inputs.config.nodeup != nil
+        let admission = TrialAdmission(of: boot.instance, at: boot.address, role: inputs.config.role, turn: turn)
         var site = MachineGateSite(node: node, clock: ContinuousClock())
         if inputs.config.hasSeveralControlPlanes { site.board = TrialBoard(of: inputs.config, in: run.store, on: node) }
         site.isReady = {
@@ -65,7 +64,6 @@ extension SettingsTrial {
         }
         var turn = ControlPlaneTurn(api: api) { Date() }
         turn.survey = { try await probe().survey() }
-        turn.hasReleasedAgents = { inputs.config.hasSuccessor }
         return turn
     }
 }

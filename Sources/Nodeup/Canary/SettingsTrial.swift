@@ -166,10 +166,11 @@ struct SettingsTrial {
     {
         var fallback = fallback
         let agents = [fallback.config, inputs.config].map { [$0.ownNodeup?.sha256, $0.assets["protokube"]?.sha256] }
+        let change = try TrialSettings(inputs.config).digest
         fallback.rollback = .init(
             generation: inputs.followed.number,
-            settings: inputs.config.kubeletSettings,
-            change: try TrialSettings(inputs.config).digest,
+            settings: change,
+            change: change,
             changesAgents: agents[0] == agents[1] ? nil : true,
             cause: AgentFailure(cause)
         )
@@ -240,7 +241,6 @@ struct SettingsTrial {
         var trial = Trial(
             .failed,
             of: rollback.change ?? rollback.settings,
-            kubeletSettings: rollback.settings,
             generation: rollback.generation,
             since: gate.admission.turn.now()
         )
@@ -329,13 +329,7 @@ struct SettingsTrial {
 extension Trial {
     /// What a machine says about its trial of some inputs.
     init(_ phase: Phase, of inputs: NodeInputs, since: Date) throws {
-        self.init(
-            phase,
-            of: try TrialSettings(inputs.config).digest,
-            kubeletSettings: inputs.config.kubeletSettings,
-            generation: inputs.followed.number,
-            since: since
-        )
+        self.init(phase, of: try TrialSettings(inputs.config).digest, generation: inputs.followed.number, since: since)
         maxUnavailable = inputs.config.maxUnavailable
         group = inputs.config.instanceGroup
     }

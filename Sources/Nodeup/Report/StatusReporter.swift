@@ -60,9 +60,6 @@ actor StatusReporter: ConvergeObserver {
             started: phaseStart,
             updated: phaseStart
         )
-        status.looksForGenerations = true
-        status.takesTasks = true
-        status.hasMetrics = true
         status.featureLevel = FeatureLevel.current
         status.architecture = Architecture.current == .amd64 ? nil : .current
     }

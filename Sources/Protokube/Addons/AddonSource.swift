@@ -48,9 +48,7 @@ struct AddonSource: Sendable {
             var set = AddonSet([], owner: "cluster")
             for entry in addons {
                 var addon = Addon(name: entry.name, objects: entry.objects)
-                (addon.origin, addon.formerObjects) = (
-                    .builtIn, entry.name == "pod-network" ? AddonSource.podNetworkImage : []
-                )
+                addon.origin = .builtIn
                 set.addons.append(addon)
             }
             for (origin, texts) in [(Addon.Origin.catalogue, catalogue), (.custom, custom)] {
@@ -74,11 +72,6 @@ struct AddonSource: Sendable {
 
     /// The local copy, with which the machine can boot without the store.
     static let cache: FilePath = "/var/lib/kopslite/addons/current.json"
-
-    /// What ran the bridge network where a file repository had an image for it.
-    private static let podNetworkImage = [("apps/v1", "DaemonSet"), ("v1", "ServiceAccount")].map {
-        ObjectReference(apiVersion: $0, kind: $1, namespace: "kube-system", name: "pod-network")
-    }
 
     let nodeState: NodeState
     let clusterState: ClusterState

@@ -11,9 +11,8 @@ package struct ControlPlaneTurn: Sendable {
 
     package let api: any TurnAPI
     package let now: @Sendable () -> Date
-    /// The live check; `nil` if it cannot be made, as among released agents.
+    /// The live check; `nil` if it cannot be made.
     package var survey: @Sendable () async throws -> ControlPlaneSurvey? = { nil }
-    package var hasReleasedAgents: @Sendable () async throws -> Bool = { false }
     package var rules = Set(TurnRule.allCases)
 
     package init(api: any TurnAPI, now: @escaping @Sendable () -> Date) {
@@ -53,17 +52,15 @@ package struct ControlPlaneTurn: Sendable {
                 obstacle = Waves(nodes: nodes, state: lease.state, now: turn.since, rules: rules)
                     .objection(to: trial, of: own)
             }
-            if obstacle == nil { obstacle = try await released.objection(to: machine, among: nodes) }
+            let others = nodes.filter { $0.isControlPlane && $0.name != machine }
+            if obstacle == nil, let other = others.first(where: \.awaitsReboot) { obstacle = .rebooting(other.name) }
             if obstacle == nil || purpose.removesMachine, let survey = try await survey() {
                 if let refusal = survey.objection(toLosing: address, for: purpose, rules: rules) { return refusal }
                 if obstacle != nil, survey.machine(at: address)?.serving.isEmpty == true { return nil }
             }
             if let obstacle { return obstacle }
             lease.state.add(turn)
-            guard try await lease.write(rules: rules) else { continue }
-            guard try await hasReleasedAgents(), let late = try await released.announce(turn) else { return nil }
-            try await giveBack(purpose, on: machine)
-            return late
+            if try await lease.write(rules: rules) { return nil }
         }
         return .contended
     }
@@ -99,17 +96,10 @@ package struct ControlPlaneTurn: Sendable {
         return nil
     }
 
-    var released: ReleasedTurns { ReleasedTurns(api: api, now: now, rules: rules) }
-
     private func change(on machine: String, _ edit: (inout TurnState) -> Void) async throws {
         for _ in 0..<Self.attempts {
             var lease = try await TurnLease(in: api)
-            let hadTurn = !lease.state.turns.isEmpty
             edit(&lease.state)
-            // Afterwards the marks might be those of the next turn.
-            if hadTurn, lease.state.turns.isEmpty, try await hasReleasedAgents() {
-                try await released.withdraw(of: machine)
-            }
             if try await lease.write(rules: rules) { return }
         }
         throw Failure(

@@ -9,8 +9,6 @@ package enum Obstacle: Sendable, Equatable, CustomStringConvertible {
     case down(ControlPlaneSurvey.Service, member: String)
     case indispensable(ControlPlaneSurvey.Service)
     case rebooting(String)
-    /// An agent of an earlier release restarts something on that control plane.
-    case releasedAgent(on: String)
     case canary(String)
     case failed(on: String)
     case abandoned(by: String)
@@ -32,7 +30,7 @@ package enum Obstacle: Sendable, Equatable, CustomStringConvertible {
     /// Whether it ends within minutes, unless something fails.
     package var isBrief: Bool {
         switch self {
-        case .taken, .contended, .releasedAgent, .canary, .unanswered, .predecessor, .trialUnderWay: true
+        case .taken, .contended, .canary, .unanswered, .predecessor, .trialUnderWay: true
         default: false
         }
     }
@@ -46,7 +44,6 @@ package enum Obstacle: Sendable, Equatable, CustomStringConvertible {
         case .indispensable(.apiServer): "no other API server serves"
         case .indispensable(let service): "\(service) would have no quorum without this machine"
         case .rebooting(let machine): "\(machine) has its turn for an unattended reboot"
-        case .releasedAgent(let machine): "an agent of an earlier release restarts services on \(machine)"
         case .canary(let machine): "\(machine) tries the change first"
         case .failed(let machine): "the change has failed on \(machine)"
         case .abandoned(let machine): "\(machine) was deleted before the change had worked on it"

@@ -17,19 +17,19 @@ package struct Trial: Codable, Sendable, Equatable {
     }
 
     package static let annotation = "kopslite.io/trial"
+    /// Agents of 0.5.0 repeat their trial here, and would believe an outdated one on a Node that has no other.
+    package static let formerAnnotation = "kopslite.io/kubelet-settings"
 
     package var phase: Phase
     /// The digest of the settings and agents.
     package let change: String
-    /// The narrower digest by which released programs know the change.
-    package let kubeletSettings: String
+    /// Agents of 0.5.0 ignore a trial without this member.
+    private let kubeletSettings: String
     package let generation: Int
     /// When the phase has begun.
     package var since: Date
     /// The limit of the machine's group; `nil` if it has none.
     package var maxUnavailable: String?
-    /// Whether the machine has a released nodeup, for which others speak; `nil` means no.
-    package var isReleased: Bool?
     /// The machine's instance group, which may share its label with a copy; `nil` from older releases.
     package var group: String?
     /// Whether the machine has worked with these settings before; `nil` means no.
@@ -37,10 +37,10 @@ package struct Trial: Codable, Sendable, Equatable {
     /// Whether workers cannot pass the change before the control planes have it, as with a new signer; `nil` means no.
     package var precedesWorkers: Bool?
 
-    package init(_ phase: Phase, of change: String, kubeletSettings: String, generation: Int, since: Date) {
+    package init(_ phase: Phase, of change: String, generation: Int, since: Date) {
         self.phase = phase
         self.change = change
-        self.kubeletSettings = kubeletSettings
+        kubeletSettings = change
         self.generation = generation
         self.since = since
     }

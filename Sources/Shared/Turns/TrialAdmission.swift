@@ -8,8 +8,6 @@ package struct TrialAdmission: Sendable {
     private let address: String
     private let role: InstanceRole
     package let turn: ControlPlaneTurn
-    /// Whether the generation's control planes give workers their places.
-    package var hasGrants = true
 
     package init(of machine: String, at address: String, role: InstanceRole, turn: ControlPlaneTurn) {
         self.machine = machine
@@ -20,12 +18,11 @@ package struct TrialAdmission: Sendable {
 
     /// Returns why the machine has to wait; after `nil`, its Node says that it is on trial.
     ///
-    /// `holds` are the digests by which a rolling update may name the change. With `isOnTrial`, the machine asks to
-    /// replace its running trial.
-    package func ask(for request: Trial, holds: [String]? = nil, isOnTrial: Bool = false) async throws -> Obstacle? {
+    /// With `isOnTrial`, the machine asks to replace its running trial.
+    package func ask(for request: Trial, isOnTrial: Bool = false) async throws -> Obstacle? {
         guard let own = try await turn.api.node(machine) else { return nil }
-        let said = own.trial?.isReleased == true ? nil : own.trial
-        let isHeld = own.hold.map((holds ?? [request.change]).contains) == true && !ReleasedHold.isOn(own)
+        let said = own.trial
+        let isHeld = own.hold == request.change
         if isOnTrial, said != nil, own.isOnTrial(at: turn.now()) {
             guard !isHeld, try await hasPlaceOfItsOwn(own) else { return .trialUnderWay }
             try await force(request)
@@ -35,12 +32,11 @@ package struct TrialAdmission: Sendable {
             if said?.phase == .waiting { try await tell(.withdrawn, request) }
             return .rollingUpdate
         }
-        if role == .node, !hasGrants { return try await elect(for: request, as: own) }
         let isAsked =
             own.isWaiting && said?.change == request.change && said?.generation == request.generation
         let hasBegun = own.isOnTrial(at: turn.now()) && said?.change == request.change
         // This also ends its own failure, for which another failed machine might wait.
-        if !isAsked, !hasBegun { try await tell(.waiting, request, liftingHold: ReleasedHold.isOn(own)) }
+        if !isAsked, !hasBegun { try await tell(.waiting, request) }
         let obstacle: Obstacle?
         if role == .controlPlane {
             obstacle = try await turn.take(for: .settings, on: machine, at: address, trial: request)
@@ -63,7 +59,7 @@ package struct TrialAdmission: Sendable {
 
     /// Tells the others of a trial that waits for nobody, and takes the turn if that is free.
     package func force(_ request: Trial) async throws {
-        try await announce(.trying, request, liftingHold: turn.api.node(machine)?.trial?.isReleased == true)
+        try await announce(.trying, request)
         if role == .controlPlane { _ = try await turn.take(for: .settings, on: machine, at: address) }
     }
 
@@ -82,33 +78,15 @@ package struct TrialAdmission: Sendable {
     package func finish(_ trial: Trial) async throws { try await tell(trial.phase, trial) }
 
     /// Says that the machine is not on trial, and only then gives the turn back.
-    private func tell(_ phase: Trial.Phase, _ request: Trial, liftingHold: Bool = false) async throws {
-        guard role == .controlPlane else {
-            try await announce(phase, request, liftingHold: liftingHold)
-            return
-        }
-        // The machine may still have the turn for another purpose, which released agents must go on seeing.
-        let marksTurn = try await turn.hasReleasedAgents() && phase != .failed
-        try await announce(phase, request, marking: marksTurn ? .turn : nil, liftingHold: liftingHold)
-        try await turn.giveBack(.settings, on: machine)
-        if marksTurn, try await turn.state().report?.machine != machine {
-            try await turn.released.withdraw(of: machine)
-        }
+    private func tell(_ phase: Trial.Phase, _ request: Trial) async throws {
+        try await announce(phase, request)
+        if role == .controlPlane { try await turn.giveBack(.settings, on: machine) }
     }
 
     @discardableResult
-    private func announce(
-        _ phase: Trial.Phase,
-        _ request: Trial,
-        marking other: ReleasedMark? = nil,
-        liftingHold: Bool = false,
-        ifAt version: String? = nil
-    ) async throws -> Bool {
-        let trial = request.entering(phase, at: turn.now())
-        let mark = other ?? ReleasedMark(trial)
-        var annotations = [Trial.annotation: try trial.encoded, ReleasedMark.annotation: mark?.encoded ?? .null]
-        annotations[TurnCall.annotation] = .some(.null)
-        if liftingHold { annotations[TrialNode.holdAnnotation] = .some(.null) }
-        return try await turn.api.annotate(machine, with: annotations, labels: mark?.labels ?? [:], ifAt: version)
+    private func announce(_ phase: Trial.Phase, _ request: Trial, ifAt version: String? = nil) async throws -> Bool {
+        let trial = try request.entering(phase, at: turn.now()).encoded
+        let annotations = [Trial.annotation: trial, Trial.formerAnnotation: .null, TurnCall.annotation: .null]
+        return try await turn.api.annotate(machine, with: annotations, ifAt: version)
     }
 }

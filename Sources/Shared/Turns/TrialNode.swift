@@ -20,8 +20,7 @@ package struct TrialNode: Sendable {
     /// Names the change that a machine must not apply before its turn in a rolling update.
     package static let holdAnnotation = "kopslite.io/kubelet-settings-held"
     package static let annotations = [
-        Trial.annotation, holdAnnotation, ReleasedMark.annotation, NodeAnnotation.eventCordon,
-        NodeAnnotation.updateCordon,
+        Trial.annotation, holdAnnotation, NodeAnnotation.eventCordon, NodeAnnotation.updateCordon,
     ]
     package static let conditions: FieldMask = ["type": .all, "status": .all, "lastTransitionTime": .all]
     static let fields: FieldMask = [
@@ -55,7 +54,6 @@ package struct TrialNode: Sendable {
     let awaitsReboot: Bool
     let hold: String?
     let kubelet: Endpoint?
-    let mark: ReleasedMark?
     package let trial: Trial?
 
     package init(_ node: JSONValue) {
@@ -82,18 +80,13 @@ package struct TrialNode: Sendable {
         } else {
             kubelet = nil
         }
-        // A machine writes these itself, so whatever they hold must not stop the others.
-        func bounded(_ name: String, to limit: Int) -> String? {
-            node.annotation(name).flatMap { $0.utf8.count <= limit ? $0 : nil }
+        // A machine writes this itself, so whatever it holds must not stop the others.
+        let said: Trial? = node.annotation(Trial.annotation).flatMap {
+            $0.utf8.count <= Self.sizeLimits.annotation ? try? AnnotationCoding.value(in: $0) : nil
         }
-        mark = bounded(ReleasedMark.annotation, to: Self.sizeLimits.word).flatMap(ReleasedMark.init)
-        let said: Trial? = bounded(Trial.annotation, to: Self.sizeLimits.annotation).flatMap {
-            try? AnnotationCoding.value(in: $0)
-        }
-        let own = said.flatMap {
+        trial = said.flatMap {
             max($0.change.utf8.count, $0.group?.utf8.count ?? 0) <= Self.sizeLimits.word ? $0 : nil
         }
-        trial = own == nil || own?.isReleased == true ? mark?.trial(after: own) ?? own : own
     }
 
     /// A copied group keeps the other one's label, and a machine must not be able to claim any group that it likes.
@@ -110,7 +103,6 @@ package struct TrialNode: Sendable {
     /// Whether it has begun a trial whose deadline has not passed.
     func isOnTrial(at now: Date) -> Bool {
         guard let trial, trial.hasBegun, isReady || isBrieflyDown(at: now) else { return false }
-        if trial.isReleased == true { return isOnReleasedTrial(at: now) }
         return abs(now.timeIntervalSince(trial.since)) < Self.trialTimeout
     }
 
@@ -120,7 +112,7 @@ package struct TrialNode: Sendable {
     /// Whether it has gone down after it had begun with a change, or has never ended its trial.
     func isLost(with request: Trial, at now: Date) -> Bool {
         guard let trial, trial.counts(against: request) else { return false }
-        guard let downSince else { return trial.hasBegun && trial.isReleased != true && !isOnTrial(at: now) }
+        guard let downSince else { return trial.hasBegun && !isOnTrial(at: now) }
         let isSoonAfter = (0..<Self.trialTimeout).contains(downSince.timeIntervalSince(trial.since))
         return trial.hasBegun || trial.phase == .passed && isSoonAfter
     }

@@ -37,11 +37,9 @@ extension TurnAPI {
     package func annotate(
         _ machine: String,
         with annotations: [String: JSONValue],
-        labels: [String: JSONValue] = [:],
         ifAt version: String? = nil
     ) async throws -> Bool {
         var metadata: JSONValue = ["annotations": .object(annotations)]
-        if !labels.isEmpty { metadata["labels"] = .object(labels) }
         if let version { metadata["resourceVersion"] = .string(version) }
         return try await unlessContended { try await patch("/api/v1/nodes/\(machine)", with: ["metadata": metadata]) }
     }

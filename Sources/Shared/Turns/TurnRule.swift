@@ -3,5 +3,4 @@
 package enum TurnRule: CaseIterable, Sendable {
     case compareAndSwap, oneControlPlane, liveCheck, quorumWithoutMachine, failedManifests, expiry
     case firstInCluster, firstInGroup, groupLimit, failuresCount, failureStops, deadline, twoDeathsStop
-    case seesReleasedAgents, warnsReleasedAgents
 }

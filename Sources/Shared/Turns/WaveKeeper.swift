@@ -36,18 +36,12 @@ package struct WaveKeeper: Sendable {
         var waves = Waves(nodes: nodes, state: before, now: turn.now(), rules: turn.rules)
         waves.age = ages.watching(before, at: waves.now)
         if turn.rules.contains(.expiry) { waves.state.expire(among: nodes, age: waves.age) }
-        if let machine = before.turns.first?.machine, waves.state.turns.isEmpty {
-            try await turn.released.withdraw(of: machine)
-        }
         waves.advance()
         lease.state = try await checked(waves.state, among: nodes)
         guard try await lease.write(rules: turn.rules) else { return before }
         _ = ages.watching(lease.state, at: waves.now)
-        for node in nodes where lease.state.grants[node.name] != nil {
-            try await ReleasedHold.lift(from: node, in: turn.api, at: waves.now)
-        }
         // The condition decides between this and a worker that begins just now.
-        for node in waves.unresponsive where node.trial?.isReleased != true {
+        for node in waves.unresponsive {
             guard let trial = node.trial?.entering(.withdrawn, at: waves.now) else { continue }
             try await turn.api.annotate(node.name, with: [Trial.annotation: trial.encoded], ifAt: node.version)
         }

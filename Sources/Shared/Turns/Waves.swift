@@ -67,13 +67,10 @@ struct Waves {
         }
         if dead.count > 1, rules.contains(.twoDeathsStop) { return .deaths(dead.map(\.name)) }
         let canary = others.first { other in
-            // A released nodeup would wait for any other trial anyway, and let its grant run out.
             let isFirst =
-                (witnesses.isEmpty || request.isReleased == true) && rules.contains(.firstInCluster)
+                witnesses.isEmpty && rules.contains(.firstInCluster)
                 || node.sharesGroup(with: other) && rules.contains(.firstInGroup)
-            // That machine may be waiting for this control plane.
-            let hasPlace = isBusy(other) || !node.isControlPlane && other.isAboutToBegin(request)
-            return isFirst && (hasPlace || other.isLost(with: request, at: now) && other.isBrieflyDown(at: now))
+            return isFirst && (isBusy(other) || other.isLost(with: request, at: now) && other.isBrieflyDown(at: now))
         }
         return canary.map { .canary($0.name) }
     }
@@ -86,7 +83,7 @@ struct Waves {
         let others = group.filter { $0.name != node.name }
         let failed = others.filter { $0.hasFailed(request) && rules.contains(.failuresCount) }
         let dead = others.filter { $0.isLost(with: request, at: now) }
-        let busy = others.filter { isBusy($0) || $0.isAboutToBegin(request) }
+        let busy = others.filter(isBusy)
         let down = others.filter { $0.isOutOfService && rules.contains(.failuresCount) }
         let unavailable = Set((failed + busy + down).map(\.name))
         if failed.count >= limit, let first = failed.first { return .failed(on: first.name) }

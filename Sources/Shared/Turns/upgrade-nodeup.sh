@@ -1,7 +1,6 @@
 #!/bin/sh
 # Replaces nodeup, and puts the former one back unless the new one confirms within ten minutes that it works.
 #   upgrade-nodeup start DIGEST...   checks the one of these that nodeup has downloaded, and starts the guard
-#   upgrade-nodeup task DIGEST...    does the same as the task of a released nodeup, whose run the guard then ends
 #   upgrade-nodeup guard             does the rest, as a unit that also runs after a reboot
 set -eu
 program=/usr/local/bin/nodeup
@@ -30,7 +29,6 @@ start() {
         if [ -f "/var/lib/kopslite/assets/$digest" ]; then wanted=$digest; fi
     done
     [ -n "$wanted" ] || refuse "the new nodeup has not been downloaded"
-    # A released nodeup would otherwise try again at once.
     if [ -n "$(find "$state/failed" -mmin -60 2> /dev/null)" ] && [ "$(cat "$state/failed")" = "$wanted" ]; then
         refuse "the new nodeup has not worked on this machine, and is tried again after an hour"
     fi
@@ -59,18 +57,8 @@ WantedBy=multi-user.target
 UNIT
     systemctl enable --quiet $unit
     sync "$candidate.part" "$state/guard" "/etc/systemd/system/$unit" /etc/systemd/system/multi-user.target.wants
-    if [ "$mode" = task ]; then touch "$state/interrupt"; fi
     mv "$candidate.part" "$candidate"
     systemctl restart --no-block $unit
-}
-
-# A released nodeup would tell the other machines that the change works, so its successor has to end the trial.
-task() {
-    start "$@"
-    for _ in $(seq 30); do
-        [ -e "$candidate" ] || break
-        sleep 1
-    done
 }
 
 restart_nodeup() {
@@ -81,10 +69,6 @@ restart_nodeup() {
 guard() {
     mkdir -p "${lock%/*}"
     if [ -e "$candidate" ]; then
-        if [ -e "$state/interrupt" ]; then
-            rm "$state/interrupt"
-            systemctl stop nodeup.service || true
-        fi
         # The run that has asked for this has to end first.
         (
             flock 9
@@ -103,8 +87,6 @@ guard() {
         failed=$(digest_of "$program")
         if mv "$previous" "$program"; then
             echo "$failed" > "$state/failed"
-            # A released nodeup learns of it by the failure of its task.
-            systemctl try-restart nodeup-successor.service 2> /dev/null || true
             restart_nodeup
         fi
     fi
@@ -112,10 +94,8 @@ guard() {
     rm -f "/etc/systemd/system/$unit" "$state/guard"
 }
 
-mode=${1:-}
-case $mode in
+case ${1:-} in
     start) shift && start "$@" ;;
-    task) shift && task "$@" ;;
     guard) guard ;;
-    *) refuse "usage: upgrade-nodeup start DIGEST... | task DIGEST... | guard" ;;
+    *) refuse "usage: upgrade-nodeup start DIGEST... | guard" ;;
 esac

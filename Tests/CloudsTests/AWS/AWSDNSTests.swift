@@ -69,9 +69,9 @@ struct AWSDNSTests {
         }
     }
 
-    @Test func aSettingOfTheLoadBalancerStillNeedsOnlyTheZone() async throws {
+    @Test func aLoadBalancerBesideAZoneTakesItsSettings() async throws {
         let spec = try await AWSBench(endpoint: "http://127.0.0.1:1").succeed(
-            "create cluster --zones us-east-1c --dns-zone example.com --set spec.api.loadBalancer.crossZoneLoadBalancing=true --dry-run -o yaml"
+            "create cluster --zones us-east-1c --dns-zone example.com --api-loadbalancer-type public --set spec.api.loadBalancer.crossZoneLoadBalancing=true --dry-run -o yaml"
         )
         #expect(spec.contains("crossZoneLoadBalancing: true") && spec.contains("type: Public"))
     }

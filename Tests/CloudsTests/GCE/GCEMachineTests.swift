@@ -161,7 +161,6 @@ struct GCEMachineTests {
             #expect(try await plane.services.volumes().map(\.holder) == [plane.name, plane.name])
             _ = try await plane.services.roleKeys()
 
-            try await bench.fake("settings", ["guestAttributes": false])
             let (proof, listed) = (try await worker.services.proof(of: "key"), try await plane.services.instances())
             for instance in listed where instance.role == .node {
                 #expect(
@@ -173,11 +172,7 @@ struct GCEMachineTests {
             let asking = try #require(listed.first { $0.name == worker.name })
             let forged = ["identity": "\(proof["identity", default: ""].dropLast(4))AAAA"]
             #expect(try await !plane.services.verify(forged, of: "key", by: asking))
-            // A worker of an earlier release sends no token.
-            try await bench.fake("settings", ["guestAttributes": true])
             #expect(try await !plane.services.verify([:], of: "key", by: asking))
-            _ = try await worker.services.proof(of: "key")
-            #expect(try await plane.services.verify([:], of: "key", by: asking))
             #expect(try await bench.fake("denials") == [])
 
             try await bench.client.change(

@@ -31,7 +31,6 @@ struct EtcdScene {
         let agents = Self.controlPlanes.flatMap { [("\($0)-1", "nodeup"), ("\($0)-1", "protokube")] }
         for (machine, agent) in agents + [("nodes-1", "nodeup")] {
             var status = AgentStatus.sample(machine, .converged, agent: agent)
-            status.looksForGenerations = true
             try await bench.report(status)
         }
     }

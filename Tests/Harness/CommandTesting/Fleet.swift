@@ -40,7 +40,7 @@ actor Fleet: MachineControl, KubernetesAPI {
     /// How workers prove themselves after a boot or a change.
     struct Trials {
         var ticks = 0
-        /// Whether nodeup says that a machine has passed its probes once, which released ones do not.
+        /// Whether nodeup says that a machine has passed its probes once.
         var reportsFirstPass = true
         /// The ticks of their trials after which the kubelets of some machines die.
         var deaths: [String: Int] = [:]
@@ -245,8 +245,6 @@ actor Fleet: MachineControl, KubernetesAPI {
             var status = AgentStatus.sample(name, isBroken ? .failed : .converged, agent: agent, failure: failure)
             (status.instanceGroup, status.generation) = (machine.found.instanceGroup, generation.number)
             (status.role, status.started, status.updated) = (machine.found.role, now, now)
-            status.looksForGenerations = true
-            status.featureLevel = FeatureLevel.current
             if agent == "nodeup" { status.programDigest = config.ownNodeup?.sha256 }
             if agent == "nodeup" { status.health = health(of: name) }
             if isBroken { status.workingGenerations = [1] }

@@ -425,8 +425,7 @@ extension AgentStatus {
             started: time.addingTimeInterval(-age),
             updated: time.addingTimeInterval(-age)
         )
-        status.takesTasks = true
-        status.hasMetrics = true
+        status.featureLevel = FeatureLevel.current
         return status
     }
 }

@@ -33,7 +33,6 @@ struct UpgradeScene {
             for agent in machine == Self.controlPlane ? ["nodeup", "protokube"] : ["nodeup"] {
                 var status = AgentStatus.sample(machine, .converged, agent: agent)
                 status.generation = head
-                status.looksForGenerations = true
                 try await bench.report(status)
             }
         }

@@ -104,10 +104,9 @@ import Testing
         #expect(try TrialSettings(old) == TrialSettings(new))
     }
 
-    /// Agents of other releases compare these, and the first two are those of released agents.
-    @Test func theDigestsNeverChange() throws {
+    /// Agents of other releases compare it.
+    @Test func theDigestNeverChanges() throws {
         let config = ChangeSamples.inputs(.controlPlane).config
-        let digests = try [nil, .turns, .urgency].map(config.digest)
-        #expect(digests == ["a0ebfaf2107d99e1", "5ab69cbbb3a8d8df", "6fd9ef909bc0fa94"])
+        #expect(try TrialSettings(config).digest == "6fd9ef909bc0fa94")
     }
 }

@@ -106,7 +106,7 @@ import Testing
         let old = Samples.config("1.30.6", .node)
         let same = inputs { $0.configAdditions = [key: "overlayfs"] }.config
         let other = inputs { $0.configAdditions = [key: "native"] }.config
-        #expect(same.kubeletSettings != old.kubeletSettings)
+        #expect(same.containerdSettings != old.containerdSettings)
         #expect(DisruptiveChange(from: old, to: same) == nil)
         #expect(DisruptiveChange(from: old, to: other) == .replacement("containerd's snapshotter changes"))
     }

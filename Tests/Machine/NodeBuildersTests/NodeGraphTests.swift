@@ -32,7 +32,6 @@ private typealias Graph = NodeTaskGraph
     @Test(arguments: InstanceRole.allCases)
     func anExternalNetworkFindsOnlyThePlugins(role: InstanceRole) throws {
         var inputs = Samples.inputs("1.30.0", role)
-        inputs.config.assets["pod-network"] = nil
         let own = try Graph(try NodeGraph.tasks(for: inputs)).ids
         inputs.config.network.hasExternalCNI = true
         let tasks = try NodeGraph.tasks(for: inputs)

@@ -104,7 +104,7 @@ struct SettingsTrialTests {
         #expect(said?.phase == .failed && said?.generation == 7)
         #expect(machine.clock.sleeps.reduce(.zero, +) < .seconds(120))
         let last = await recorder.applied.last
-        #expect(last?.kubeletSettings == machine.inputs.config.kubeletSettings)
+        #expect(last?.flags == machine.inputs.config.flags)
         #expect(last?.certificateAuthorities == new.config.certificateAuthorities)
     }
 
@@ -130,7 +130,7 @@ struct SettingsTrialTests {
             await machine.set(api: .up)
             let result = try await run { _ in await machine.set(api: .down) }
             #expect(result.failure == nil && result.warning?.message.contains("will try again") == true)
-            #expect(await recorder.applied.last?.kubeletSettings == machine.inputs.config.kubeletSettings)
+            #expect(await recorder.applied.last?.flags == machine.inputs.config.flags)
         }
         #expect(said == nil)
         #expect(try await Fallback.read(on: machine.node) == nil)

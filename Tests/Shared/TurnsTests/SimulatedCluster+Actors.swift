@@ -15,26 +15,11 @@ extension SimulatedCluster {
         var trial = Trial(
             .waiting,
             of: "all-of-\(group)",
-            kubeletSettings: "kubelet-of-\(group)",
             generation: Self.generation,
             since: now
         )
         trial.maxUnavailable = limits[group]?.description
         return trial
-    }
-
-    /// What the CLI does before it publishes.
-    func holdReleasedWorkers() async throws {
-        for (name, machine) in machines where machine.isReleased && !machine.isControlPlane {
-            let request = request(of: name)
-            let annotations = try ReleasedHold.annotations(
-                holding: request.kubeletSettings,
-                of: request.generation,
-                maxUnavailable: request.maxUnavailable,
-                at: now
-            )
-            try await api.annotate(name, with: annotations)
-        }
     }
 
     func keepWaves(on name: String) async throws {
@@ -53,20 +38,15 @@ extension SimulatedCluster {
             role: machine.isControlPlane ? .controlPlane : .node,
             turn: turn(of: name)
         )
-        let released = ReleasedAgents(machine: name, api: client(of: name), now: now)
         let request = request(of: name)
         if let verdict = machine.verdict {
-            if machine.isReleased {
-                try await released.tell(request.entering(verdict, at: now))
-            } else {
-                try await admission.finish(request.entering(verdict, at: now))
-            }
+            try await admission.finish(request.entering(verdict, at: now))
             machines[name]?.verdict = nil
             if verdict == .failed { machines[name]?.failedAt = now }
             return
         }
         guard isDue, !machine.hasSettings, machine.failedAt == nil, machine.actions[.settings] == nil else { return }
-        let obstacle = try await machine.isReleased ? released.objection(to: request) : admission.ask(for: request)
+        let obstacle = try await admission.ask(for: request)
         machines[name]?.lastObstacle = obstacle
         if obstacle == nil { begin(.settings, on: name) }
     }
@@ -74,7 +54,6 @@ extension SimulatedCluster {
     func runProtokube(on name: String) async throws {
         guard let machine = machines[name] else { return }
         let turn = turn(of: name)
-        let released = ReleasedAgents(machine: name, api: client(of: name), now: now)
         if has(.apiServer, lasted: 60, on: name) {
             machines[name]?.actions[.apiServer] = nil
             machines[name]?.hasManifests = true
@@ -82,11 +61,6 @@ extension SimulatedCluster {
         if has(.etcd, lasted: 40, on: name) { machines[name]?.actions[.etcd] = nil }
         guard machines[name]?.actions[.apiServer] == nil, serving(on: name).count == Self.services.count else { return }
         let isOutdated = machines[name]?.hasManifests == false
-        if machine.isReleased {
-            guard isOutdated else { return try await released.giveBackLease() }
-            if !hasBadManifests, try await released.takeLease() { begin(.apiServer, on: name) }
-            return
-        }
         if isOutdated {
             if try await turn.take(for: .apiServer, on: name, at: name, change: "new") == nil {
                 return begin(.apiServer, on: name)

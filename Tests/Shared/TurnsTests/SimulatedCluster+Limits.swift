@@ -9,7 +9,7 @@ extension SimulatedCluster {
 
     func begin(_ purpose: Turn.Purpose, on name: String) {
         guard let machine = machines[name] else { return }
-        if machine.isControlPlane { judgeControlPlane(name, machine, purpose) }
+        if machine.isControlPlane { judgeControlPlane(name, purpose) }
         if purpose == .settings { judgeTrial(name, machine) }
         if purpose == .apiServer { triedManifests.insert(name) }
         require(!hasBadManifests || triedManifests.count <= 1, "bad manifests stop at one machine")
@@ -18,15 +18,8 @@ extension SimulatedCluster {
         machines[name]?.actions[purpose] = staysDown ? now - 1 : now
     }
 
-    private func judgeControlPlane(_ name: String, _ machine: Machine, _ purpose: Turn.Purpose) {
+    private func judgeControlPlane(_ name: String, _ purpose: Turn.Purpose) {
         let others = controlPlanes.filter { $0 != name }
-        let isAgents = [.settings, .apiServer, .etcd].contains(purpose)
-        if machine.isReleased, isAgents {
-            // They make no live check, and know nothing of each other or of the CLI.
-            let ours = others.compactMap { machines[$0] }.filter { !$0.isReleased && $0.accident == nil }
-            let isBusy = ours.contains { !Set($0.actions.keys).isDisjoint(with: [.settings, .apiServer, .etcd]) }
-            return require(!isBusy, "a released agent waits for the turn")
-        }
         let own = serving(on: name)
         let removes = [.reboot, .rollingUpdate, .deletion].contains(purpose)
         if removes || own.contains(.etcd("main")) {
@@ -39,14 +32,12 @@ extension SimulatedCluster {
 
     private func judgeTrial(_ name: String, _ machine: Machine) {
         waves.insert(now)
-        // A released control plane follows its own election, which knows nothing of grants.
-        guard !machine.isReleased || !machine.isControlPlane else { return }
         let others = machines.filter { $0.key != name }.values
         let trying = others.filter { $0.actions[.settings] != nil && $0.accident == nil }
         let failed = others.filter { isOld($0.failedAt) }
         let isProven = passed.contains { machines[$0]?.group == machine.group }
         if passed.isEmpty {
-            require(trying.allSatisfy { $0.isReleased && $0.isControlPlane }, "one machine of the cluster goes first")
+            require(trying.isEmpty, "one machine of the cluster goes first")
         }
         if !isProven {
             require(!trying.contains { $0.group == machine.group }, "one machine of each group goes first")

@@ -15,8 +15,6 @@ final class SimulatedCluster: @unchecked Sendable {
     struct Machine {
         let group: String
         var isControlPlane = false
-        /// Whether its agents are those of d607cf8c.
-        var isReleased = false
         /// The tick of each minute at which its timer fires.
         var offset = 0
         var hasSettings = false
@@ -106,7 +104,7 @@ final class SimulatedCluster: @unchecked Sendable {
             let trial = api.trial(of: name)?.phase.rawValue ?? "-"
             let accident = machine.accident.map { "\($0.kind) for \(now.timeIntervalSince($0.since))" } ?? "well"
             return
-                "\(name)\(machine.isReleased ? " (released)" : ""): \(trial), \(accident), \(machine.actions.keys.map(\.rawValue))"
+                "\(name): \(trial), \(accident), \(machine.actions.keys.map(\.rawValue))"
         }
         violations.append("\(limit); \(change) change; \(states.joined(separator: "; "))")
     }
@@ -131,7 +129,6 @@ final class SimulatedCluster: @unchecked Sendable {
     func turn(of machine: String?) -> ControlPlaneTurn {
         var turn = ControlPlaneTurn(api: client(of: machine)) { self.now }
         turn.rules = rules
-        turn.hasReleasedAgents = { self.controlPlanes.contains { self.machines[$0]?.isReleased == true } }
         turn.survey = {
             ControlPlaneSurvey(
                 services: Self.services,
@@ -150,7 +147,7 @@ final class SimulatedCluster: @unchecked Sendable {
     }
 
     private func act(isOvertaking: Bool) async {
-        let keepers = controlPlanes.filter { machines[$0]?.isReleased == false && machines[$0]?.accident == nil }
+        let keepers = controlPlanes.filter { machines[$0]?.accident == nil }
         if !keepers.isEmpty {
             let keeper = keepers[(ticks + (isOvertaking ? 1 : 0)) % keepers.count]
             await acting(on: "the waves of \(keeper)") { try await keepWaves(on: keeper) }

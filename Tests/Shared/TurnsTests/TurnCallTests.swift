@@ -15,7 +15,7 @@ struct TurnCallTests {
     private let now = Date(timeIntervalSince1970: 1_000_000)
 
     private var turn: ControlPlaneTurn { ControlPlaneTurn(api: api) { [now] in now } }
-    private var request: Trial { Trial(.waiting, of: "x", kubeletSettings: "k", generation: 2, since: now) }
+    private var request: Trial { Trial(.waiting, of: "x", generation: 2, since: now) }
 
     private func admission(_ name: String) -> TrialAdmission {
         TrialAdmission(of: name, at: name, role: name.hasPrefix("c") ? .controlPlane : .node, turn: turn)

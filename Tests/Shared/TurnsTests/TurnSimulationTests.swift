@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 import Turns
 
-/// Turns and waves under seeded accidents, crashes and partitions, with released agents among the machines.
+/// Turns and waves under seeded accidents, crashes and partitions.
 @Suite struct TurnSimulationTests {
     private typealias Cluster = SimulatedCluster
 
@@ -18,17 +18,13 @@ import Turns
         cluster.change = Cluster.Change.allCases[Int(seed % 5)]
         cluster.hasBadManifests = sometimes(oneIn: 4)
         cluster.limits = ["a": 2]
-        // A released nodeup waits for a dead canary for ever, which only its successor mends.
-        let hasReleased = sometimes(oneIn: 2) && ![.lethal, .unlucky].contains(cluster.change)
         for (group, size) in [("c0", 1), ("c1", 1), ("c2", 1), ("a", 7), ("b", 3)] {
             for number in 0..<size {
                 var machine = Cluster.Machine(group: group, isControlPlane: size == 1)
-                machine.isReleased = hasReleased && group != "c1" && sometimes(oneIn: 2)
                 machine.offset = Int.random(in: 0..<3, using: &random)
                 cluster.add("\(group)-\(number)", machine)
             }
         }
-        try await cluster.holdReleasedWorkers()
         cluster.chance = Seeded(random.next())
         let lifetime = [3, 8, 40].randomElement(using: &random) ?? 3
         let purposes: [Turn.Purpose] = [.defragmentation, .reboot, .rollingUpdate, .deletion]

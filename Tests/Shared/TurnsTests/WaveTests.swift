@@ -31,7 +31,7 @@ struct WaveTests {
     }
 
     private func request(_ change: String = "x", of generation: Int = 2) -> Trial {
-        Trial(.waiting, of: change, kubeletSettings: "k" + change, generation: generation, since: start)
+        Trial(.waiting, of: change, generation: generation, since: start)
     }
 
     private func admission(_ name: String, after seconds: TimeInterval = 0) -> TrialAdmission {
@@ -64,21 +64,6 @@ struct WaveTests {
         #expect(try await ask("c", request("y")) == .failed(on: "w1"))
         #expect(try await ask("w2", request(of: 3)) == .reported("the change has failed on w1"))
         #expect(try await ask("w2", request("y", of: 3)) == nil)
-    }
-
-    /// It will begin without asking, so workers that were let go one by one would begin together.
-    @Test func aReleasedWorkerKeepsItsPlaceWhileItSaysThatItWaits() async throws {
-        let hold = try ReleasedHold.annotations(holding: "kx", of: 2, maxUnavailable: nil, at: start)
-        for name in ["w1", "w2"] { try await api.annotate(name, with: hold) }
-        try await pass()
-        try await api.annotate("w1", with: ["kopslite.io/kubelet-settings": "working former"])
-        for seconds in [300.0, 3000] { try await pass(after: seconds) }
-        #expect(api.trial(of: "w2")?.phase == .waiting)
-        #expect(try await ask("w3", request("y", of: 3), after: 3000) == nil, "a correction does not wait")
-        try await admission("w3").finish(request("y", of: 3).entering(.passed, at: start + 3000))
-        try await api.annotate("w1", with: ["kopslite.io/kubelet-settings": "working kx"])
-        try await pass(after: 3010)
-        #expect(api.trial(of: "w2")?.phase == .trying)
     }
 
     @Test func aWorkerThatNeverBeginsLosesItsPlace() async throws {
@@ -117,10 +102,9 @@ struct WaveTests {
 
     @Test func aRollingUpdateHoldsOnlyTheSettingsThatItNames() async throws {
         _ = try await admission("w1").ask(for: request())
-        try await api.annotate("w1", with: [TrialNode.holdAnnotation: "kx"])
-        #expect(try await admission("w1").ask(for: request(), holds: ["x", "kx"]) == .rollingUpdate)
+        try await api.annotate("w1", with: [TrialNode.holdAnnotation: "x"])
+        #expect(try await admission("w1").ask(for: request()) == .rollingUpdate)
         #expect(try await pass().grants.isEmpty)
-        #expect(try await admission("w1").ask(for: request()) == .unanswered)
         #expect(try await ask("w1", request("y", of: 3)) == nil)
     }
 
@@ -195,15 +179,6 @@ struct WaveTests {
         #expect(try await turn(after: error).take(for: .deletion, on: "c", at: "c") == nil)
         #expect(try await turn().take(for: .etcd, on: "w1", at: "w1") != nil)
         for seconds in [0.0, 119, 120] { #expect(try await pass(after: seconds).turns.isEmpty == (seconds == 120)) }
-    }
-
-    @Test func inAGenerationOfAnOldCLIWorkersNeedNoGrant() async throws {
-        var admissions = [admission("w1"), admission("w2")]
-        for index in admissions.indices { admissions[index].hasGrants = false }
-        #expect(try await admissions[0].ask(for: request()) == nil)
-        #expect(try await admissions[1].ask(for: request()) == .canary("w1"))
-        try await admissions[0].finish(request().entering(.passed, at: start))
-        #expect(try await admissions[1].ask(for: request()) == nil)
     }
 
     @Test(arguments: Turn.Purpose.allCases) func besideAParkedMemberOnlyWhatLeavesEtcdRunningGoesOn(

@@ -66,9 +66,6 @@ extension GCEMachine: VolumeAttaching {
 }
 
 extension GCEMachine: InstanceListing, Attestation {
-    /// The proof of earlier releases, which only a machine itself can write; an organisation may forbid guest attributes.
-    private static let attribute = "kopslite/admission"
-
     func instances() async throws -> [CloudInstance] {
         let fields =
             "id,name,zone,selfLink,description,labels,status,creationTimestamp,networkInterfaces(networkIP,accessConfigs/natIP)"
@@ -84,7 +81,6 @@ extension GCEMachine: InstanceListing, Attestation {
             // A group repairs a machine by creating a new one with the same name.
             instance.created = found.document.time("creationTimestamp")
             instance.id = found.document["id"]?.string
-            instance.details = ["path": found.path]
             instance.publicAddress = found.publicAddress
             instance.zone = found.zone
             instance.isDetached = found.document["labels"]?[GCENames.detachedLabel] != nil
@@ -99,26 +95,15 @@ extension GCEMachine: InstanceListing, Attestation {
     }
 
     func proof(of subject: String) async throws -> [String: String] {
-        // For control planes that have not been upgraded yet.
-        _ = try? await metadata.ask("instance/guest-attributes/\(Self.attribute)", putting: subject)
         let query = "audience=\(IdentityTokens.audience(of: subject))&format=full"
         return ["identity": try await metadata.ask("instance/service-accounts/default/identity?\(query)")]
     }
 
     func verify(_ proof: [String: String], of subject: String, by instance: CloudInstance) async throws -> Bool {
-        if let token = proof["identity"] {
-            guard let machine = try await identities.machine(in: token, for: subject) else { return false }
-            return machine.text("instance_id") == instance.id && machine.text("project_id") == client.project
-        }
-        let path = "\(instance.details["path", default: ""])/getGuestAttributes"
-        do {
-            return try await client.call(.compute, "GET", path, query: ["variableKey": Self.attribute]).text(
-                "variableValue"
-            ) == subject
-        } catch let failure as Failure where failure.kind == .permanent && !failure.isCloudDenial {
-            // A machine without the attribute must not keep the others waiting.
+        guard let token = proof["identity"], let machine = try await identities.machine(in: token, for: subject) else {
             return false
         }
+        return machine.text("instance_id") == instance.id && machine.text("project_id") == client.project
     }
 
     func roleKeys() async throws -> RoleKeys {

@@ -63,11 +63,9 @@ struct MetadataServer {
         return RegistryCredentials(user: "oauth2accesstoken", password: token, seconds: seconds / 2)
     }
 
-    /// Reads an entry, or writes one.
-    @discardableResult
-    func ask(_ path: String, putting value: String? = nil) async throws -> String {
-        var request = GoogleTokens.metadataRequest(path, in: context)
-        if let value { (request.method, request.body) = ("PUT", Array(value.utf8)) }
+    /// Reads an entry.
+    func ask(_ path: String) async throws -> String {
+        let request = GoogleTokens.metadataRequest(path, in: context)
         var reason: String
         do {
             let response = try await context.http.send(request)

@@ -10,8 +10,8 @@ struct ToolboxMoveKeyring: ContextCommand {
         discussion: """
             The shared place is the command in KOPSLITE_KEYRING_HELPER, or else the secret manager of the cloud that \
             has the bucket. Without --to, a keyring that an older release has put into the state store moves to a file. \
-            update cluster --yes does that if a running control plane confirms the keyring. Other operators then need a \
-            copy of that file. Backups and older versions of the store still contain the keyring.
+            Other operators then need a copy of that file. Backups and older versions of the store still contain the \
+            keyring.
             """
     )
 

@@ -91,11 +91,7 @@ public final class FilterRoute: Route {
             "sh",
             (lines + ["COMMIT"]).joined(separator: "\n")
         )
-        // Earlier releases made it an address of the machine, from which the existing connections have started.
-        let former = try? await runner.result(
-            of: Command("ip", ["address", "delete", "\(Self.localAddress)/32", "dev", "lo"])
-        )
-        for local in droppingConnections || former?.code == 0 ? addresses : [] {
+        for local in droppingConnections ? addresses : [] {
             // Not every kernel lets sockets be closed. Without its entry, a connection's next packet meets the new server, which resets it.
             _ = try? await runner.result(
                 of: Command("ss", ["--kill", "--tcp", "--numeric", "dst", "\(local):\(port)"])

@@ -56,7 +56,7 @@ extension EtcdAgent {
         let answers = await peers.answers(from: others).filter { $0.note.id == note.id }
         let isOrdered = answers.contains { $0.isForced && $0.note.epoch == note.epoch }
         let isForced = if isOrdered { true } else { try await peers.isForced() }
-        let start = JointStart(note: note, answers: answers.map(\.note), isForced: isForced)
+        let start = RiskyAction.startTogether(note: note, answers: answers.map(\.note), isForced: isForced)
         if let refusal = rules.refusal(of: start), await !isListed(by: note.witnesses) {
             // An order that is refused here must not reach a member that knows less.
             if isForced { try await peers.setForced(false) }

@@ -1,13 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-/// A start of etcd on the word of the other voters' volumes, or of an operator, because the store cannot be read.
-///
-/// It is no case of ``RiskyAction``, since a new case would break the programs that switch over the released ones.
-struct JointStart {
-    var note: VolumeNote
-    var answers: [VolumeNote]
-    var isForced: Bool
-}
-
 extension SafetyRules {
     private static let force =
         "bring back the store or that machine, or run this on one waiting control plane, which starts them all:"
@@ -16,14 +7,13 @@ extension SafetyRules {
     /// Rules that keep members without the store from reviving a cluster that a restore has replaced.
     static let peerRules: [Rule] = [
         // Not even an operator overrules this one.
-        jointStartRule(name: "start-together-never-outdated", remedy: "bring back the store, which then decides") {
-            start in
-            let note = start.note
+        Rule(name: "start-together-never-outdated", remedy: "bring back the store, which then decides") { act in
+            guard case .startTogether(let note, let answers, _) = act else { return nil }
             let stop = "the store cannot be read, and member \(note.member) may be outdated: member"
-            if let newer = start.answers.first(where: { $0.epoch > note.epoch }) {
+            if let newer = answers.first(where: { $0.epoch > note.epoch }) {
                 return "\(stop) \(newer.member) has epoch \(newer.epoch), not \(note.epoch)"
             }
-            let coeval = start.answers.filter { $0.epoch == note.epoch }
+            let coeval = answers.filter { $0.epoch == note.epoch }
             if let stopped = coeval.first(where: { $0.voters == nil && note.isVoter($0) }) {
                 return "\(stop) \(stopped.member) has stopped for a restore"
             }
@@ -31,33 +21,23 @@ extension SafetyRules {
             return successor.map { "\(stop) \($0.member) knows a later volume of it" }
         },
         // A majority is not enough: two members that a restore has declared lost would agree with each other.
-        jointStartRule(name: "start-together-only-all", remedy: force) { start in
-            guard !start.isForced else { return nil }
-            let note = start.note
-            let heard = Set(start.answers.map(\.member) + [note.member])
+        Rule(name: "start-together-only-all", remedy: force) { act in
+            guard case .startTogether(let note, let answers, isForced: false) = act else { return nil }
+            let heard = Set(answers.map(\.member) + [note.member])
             let silent = (note.voters ?? [:]).filter { !heard.contains($0.key) }
                 .map { "\($0.key) at \($0.value.address ?? "an unknown address")" }
             guard !silent.isEmpty else { return nil }
             return "the store cannot be read, and member \(note.member) of etcd \(note.etcdCluster) waits for the word"
                 + " of member \(silent.sorted().joined(separator: ", "))"
         },
-        jointStartRule(name: "start-together-only-agreed", remedy: force) { start in
-            let note = start.note
-            guard !start.isForced,
-                let other = start.answers.first(where: { $0.epoch != note.epoch || $0.membership != note.membership })
+        Rule(name: "start-together-only-agreed", remedy: force) { act in
+            guard case .startTogether(let note, let answers, isForced: false) = act,
+                let other = answers.first(where: { $0.epoch != note.epoch || $0.membership != note.membership })
             else { return nil }
             return "the store cannot be read, and members \(note.member) and \(other.member) of etcd"
                 + " \(note.etcdCluster) disagree on their epoch or on who is a member"
         },
     ]
-
-    private static func jointStartRule(
-        name: String,
-        remedy: String,
-        objection: @escaping @Sendable (JointStart) -> String?
-    ) -> Rule {
-        Rule(name: name, remedy: remedy, objection: { _ in nil }, objectionToJointStart: objection)
-    }
 }
 
 extension VolumeNote {

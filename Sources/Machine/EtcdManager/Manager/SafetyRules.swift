@@ -24,6 +24,8 @@ public enum RiskyAction: Sendable, Equatable {
     case start(EtcdUnit.ClusterState, member: String, observation: MemberObservation, record: ClusterRecord)
     /// Starts etcd from the volume alone, because the store cannot be read.
     case startUnrecorded(note: VolumeNote, hasData: Bool, isConfirmed: Bool)
+    /// Starts etcd on the word of the other voters' volumes, or of an operator, because the store cannot be read.
+    case startTogether(note: VolumeNote, answers: [VolumeNote], isForced: Bool)
     /// Runs a release on data that another one may have written; `data` is `nil` if the member has none.
     case run(release: String?, member: String, data: ReleaseRange?, record: ClusterRecord?)
     /// Stops a running etcd to start it with other settings.
@@ -54,8 +56,6 @@ public struct SafetyRules: Sendable {
         var remedy: String?
         /// Why the act must not be done now; `nil` if the rule does not object.
         let objection: @Sendable (RiskyAction) -> String?
-        /// The same for a start without the store.
-        var objectionToJointStart: @Sendable (JointStart) -> String? = { _ in nil }
     }
 
     /// The rules in force.
@@ -82,17 +82,13 @@ public struct SafetyRules: Sendable {
     ///
     /// - Throws: `Failure` (waiting) with the name of the first rule that objects as its code.
     package func check(_ act: RiskyAction) throws {
-        for rule in rules {
-            guard let reason = rule.objection(act) else { continue }
-            throw Failure(.waiting, code: rule.name, reason, hint: rule.remedy ?? Self.hint(for: act))
-        }
+        if let refusal = refusal(of: act) { throw refusal }
     }
 
-    /// The refusal of the first rule that objects to a start; `nil` if none does.
-    func refusal(of start: JointStart) -> Failure? {
+    func refusal(of act: RiskyAction) -> Failure? {
         for rule in rules {
-            guard let reason = rule.objectionToJointStart(start) else { continue }
-            return Failure(.waiting, code: rule.name, reason, hint: rule.remedy ?? Self.retryHint)
+            guard let reason = rule.objection(act) else { continue }
+            return Failure(.waiting, code: rule.name, reason, hint: rule.remedy ?? Self.hint(for: act))
         }
         return nil
     }

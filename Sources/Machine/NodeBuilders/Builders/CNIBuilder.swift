@@ -41,10 +41,6 @@ struct CNIBuilder: NodeBuilder {
 }
 
 extension NodeConfig {
-    /// Whether the generation is from an earlier release, and has a pod that keeps up the pod network.
-    var hasPodNetworkImage: Bool { assets["pod-network"] != nil }
     /// Whether nodeup keeps up the pod network, or at least kube-proxy's hosts file.
-    var hasNetworkService: Bool {
-        network.hasExternalCNI == true ? facts.apiAddress == .perMachine : !hasPodNetworkImage
-    }
+    var hasNetworkService: Bool { network.hasExternalCNI != true || facts.apiAddress == .perMachine }
 }

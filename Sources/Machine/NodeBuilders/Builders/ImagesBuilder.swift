@@ -8,7 +8,7 @@ import NodeTasks
 struct ImagesBuilder: NodeBuilder {
     /// In the order in which a machine needs them: the API server first, then what makes the node ready.
     private static let controlPlane = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"]
-    private static let everywhere = ["pod-network", "kube-proxy", "kube-dns"]
+    private static let everywhere = ["kube-proxy", "kube-dns"]
 
     func tasks(for context: NodeContext) throws -> [any NodeTask] {
         let assets = context.config.assets

@@ -36,8 +36,6 @@ package struct Aspect: Sendable {
     package private(set) var isShared = false
     let part: ConfigPart
     private let reason: Reason
-    /// What agents below some level would ignore, by its name in messages.
-    private var novelty: (level: FeatureLevel, settings: @Sendable (NodeConfig) -> [String: String])?
 
     init(_ key: String, _ part: ConfigPart, _ cost: Cost, _ reason: String = "") {
         self.init(key, part, cost, because: { _, _ in reason })
@@ -60,13 +58,6 @@ package struct Aspect: Sendable {
         return nil
     }
 
-    /// The settings that an agent has to have some level for, by their names in messages.
-    package static func settings(of config: NodeConfig, needing level: FeatureLevel) -> [String: String] {
-        all.compactMap(\.novelty).filter { $0.level == level }.reduce(into: [:]) { settings, novelty in
-            settings.merge(novelty.settings(config)) { $1 }
-        }
-    }
-
     func guarded(by keeper: Guard) -> Self { changed { $0.guardedBy = keeper } }
 
     /// nodeup tries it, and takes it back if the machine fails.
@@ -75,18 +66,6 @@ package struct Aspect: Sendable {
     var goingBack: Self { changed { $0.goesBack = true } }
 
     var shared: Self { changed { $0.isShared = true } }
-
-    func needing(_ level: FeatureLevel, _ settings: @escaping @Sendable (NodeConfig) -> [String: String]) -> Self {
-        changed { $0.novelty = (level, settings) }
-    }
-
-    /// A value that cannot be encoded is not published either.
-    func needing(_ level: FeatureLevel, as name: String) -> Self {
-        needing(level) { [part] config in
-            guard let bytes = try? part.json(of: config)?.encoded(pretty: false) else { return [:] }
-            return [name: String(decoding: bytes, as: UTF8.self)]
-        }
-    }
 
     private func changed(_ edit: (inout Self) -> Void) -> Self {
         var aspect = self

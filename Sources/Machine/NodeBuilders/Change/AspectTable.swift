@@ -27,8 +27,7 @@ extension Aspect {
         // Stored data may have taken the step.
         Aspect("server-minor", ConfigPart(\.minor).on(.controlPlane), .drain, because: Reasons.version)
             .guarded(by: .nodeup),
-        Aspect("containerd", .asset("containerd"), .drain, because: Reasons.containerd).tried
-            .needing(.tasks, as: "the release of containerd"),
+        Aspect("containerd", .asset("containerd"), .drain, because: Reasons.containerd).tried,
         Aspect("managers", ConfigPart { ResourceManagers($0).settings }, .drain, because: Reasons.resourceManager)
             .tried,
         Aspect("rolling-addons", .field(\.addonDigests), .drain, because: Reasons.rollingAddon),
@@ -72,10 +71,8 @@ extension Aspect {
         .guarded(by: .nodeup),
         Aspect("network", .field(\.network), .restart, Reasons.servers).guarded(by: .pods).shared,
         Aspect("etcd-ports", ConfigPart(\.etcdPorts), .restart, Reasons.servers).guarded(by: .pods),
-        Aspect("etcd-settings", ConfigPart(\.etcdSettings), .restart, because: Reasons.etcd).guarded(by: .etcd)
-            .needing(.etcdVariables, \.etcdVariables),
-        Aspect("etcd-metrics", ConfigPart(\.etcdMetricsURLs), .restart, because: Reasons.etcd).guarded(by: .etcd)
-            .needing(.metrics, as: "listenMetricsURLs"),
+        Aspect("etcd-settings", ConfigPart(\.etcdSettings), .restart, because: Reasons.etcd).guarded(by: .etcd),
+        Aspect("etcd-metrics", ConfigPart(\.etcdMetricsURLs), .restart, because: Reasons.etcd).guarded(by: .etcd),
         Aspect("bootstrapper", .field(\.bootstrapper), .restart, "its bootstrapper changes").guarded(by: .nodeup),
         Aspect("cluster", .field(\.clusterName), .restart, "its cluster changes").guarded(by: .nodeup),
     ]
@@ -90,13 +87,9 @@ extension Aspect {
         setting("runc", .asset("runc"), named: "the release of runc"),
         setting("sandbox-image", sandboxImage, named: "the sandbox image"),
         Aspect("registries", .field(\.cloudRegistries), .restart, "kubelet's access to registries changes").tried,
-        Aspect("images", .field(\.images), .restart, Reasons.pods).guarded(by: .pods).needing(.tasks, \.renamedImages),
-        Aspect("pod-variables", .controlPlane(\.variables), .restart, Reasons.pods).guarded(by: .pods)
-            .needing(.tasks) {
-                $0.controlPlane?.variables.map { ["the components' variables": "\($0.keys.sorted())"] } ?? [:]
-            },
-        Aspect("token-webhook", .controlPlane(\.tokenWebhook), .restart, Reasons.pods).guarded(by: .pods)
-            .needing(.tasks) { $0.controlPlane?.tokenWebhook.map { ["spec.authentication": $0.url] } ?? [:] },
+        Aspect("images", .field(\.images), .restart, Reasons.pods).guarded(by: .pods),
+        Aspect("pod-variables", .controlPlane(\.variables), .restart, Reasons.pods).guarded(by: .pods),
+        Aspect("token-webhook", .controlPlane(\.tokenWebhook), .restart, Reasons.pods).guarded(by: .pods),
         Aspect(
             "server-machine-keys",
             ConfigPart { $0.hasMachineKeys == true }.on(.controlPlane),
@@ -116,7 +109,7 @@ extension Aspect {
         Aspect("kubelet-files", kubeletFiles, .restart) { Reasons.files(of: [.kubelet], $0, $1) }.tried,
         Aspect("pod-files", ConfigPart { $0.digests(readBy: NamedFiles.pods) }, .restart) {
             Reasons.files(of: NamedFiles.pods, $0, $1)
-        }.guarded(by: .pods).needing(.tasks, \.mountedFiles),
+        }.guarded(by: .pods),
         Aspect("drop-ins", ConfigPart(\.dropIns), .restart) { Reasons.first(between: $0.dropIns, $1.dropIns) }.tried,
         Aspect(
             "skip-install",
@@ -124,7 +117,7 @@ extension Aspect {
             .restart,
             Reasons.install
         )
-        .tried.needing(.tasks, as: "spec.containerd.skipInstall"),
+        .tried,
     ]
 
     private static let agents: [Aspect] = [
@@ -138,10 +131,8 @@ extension Aspect {
         Aspect("sysctls", .field(\.sysctls), .reload).tried,
         Aspect("files", machineFiles, .reload).tried,
         Aspect("mirrors", .field(\.containerd), .reload).goingBack,
-        Aspect("time", .field(\.timeServers), .reload).needing(.tasks) {
-            $0.timeServers.map { ["spec.ntp": $0.joined()] } ?? [:]
-        },
-        Aspect("updates", .field(\.updatePolicy), .reload).needing(.tasks, as: "spec.updatePolicy"),
+        Aspect("time", .field(\.timeServers), .reload),
+        Aspect("updates", .field(\.updatePolicy), .reload),
         // kube-proxy is an add-on, which Kubernetes rolls out itself.
         Aspect("flags", .field(\.flags), .reload),
         Aspect("assets", .field(\.assets), .reload),
@@ -186,9 +177,9 @@ extension Aspect {
         Aspect("drain", .controlPlane(\.drain), .reload).shared,
     ]
 
-    /// A setting of kubelet or the runtime that has come with the operator's tasks.
+    /// A setting of kubelet or the runtime that the plan names.
     private static func setting(_ key: String, _ part: ConfigPart, named name: String) -> Aspect {
-        Aspect(key, part, .restart, "there is a change of \(name)").tried.needing(.tasks, as: name)
+        Aspect(key, part, .restart, "there is a change of \(name)").tried
     }
 
     /// Tasks without the words that say where they are declared.

@@ -42,27 +42,6 @@ extension NodeConfig {
         return ["\(controlPlane.encryptsSecrets == true)", imported ?? ""] + (readerKeys ?? [])
     }
 
-    /// By their names in messages.
-    var etcdVariables: [String: String] {
-        etcdClusters.reduce(into: [:]) { settings, etcd in
-            settings["the quota of etcd \(etcd.name)"] = etcd.quotaBytes?.description
-            for (name, value) in etcd.variables ?? [:] { settings["\(name) of etcd \(etcd.name)"] = value }
-        }
-    }
-
-    /// By their name in messages; every nodeup knows that of kube-dns.
-    var renamedImages: [String: String] {
-        guard let images, images.keys.contains(where: { $0 != "kube-dns" }) else { return [:] }
-        return ["the images": "\(images.values.sorted())"]
-    }
-
-    /// By their name in messages; every nodeup mounts the files for auditing.
-    var mountedFiles: [String: String] {
-        let named = NamedFiles.pods.flatMap { $0.files(in: flags[$0.rawValue] ?? [:]) }
-        let paths = named.filter { !["audit-policy-file", "audit-webhook-config-file"].contains($0.flag) }.map(\.path)
-        return paths.isEmpty ? [:] : ["the files that flags name": "\(Set(paths).sorted())"]
-    }
-
     private var etcdClusters: [EtcdClusterConfig] { controlPlane?.etcdClusters ?? [] }
 }
 

@@ -62,7 +62,7 @@ package enum DeletionTurn {
         if let other = nodes?.first(where: { $0.objectName != machine.name && RebootCordon(of: $0) != nil }) {
             return .rebooting(other.objectName)
         }
-        return try await OperatorTurn(of: cluster, through: api, in: repository, world)?
+        return try await OperatorTurn(of: cluster, through: api, world)?
             .take(for: .deletion, on: machine.name, at: machine.address)
     }
 }

@@ -46,7 +46,7 @@ struct NodeDrain {
     func uncordon(_ name: String, isReplaced: Bool = false) async throws -> Int? {
         let others =
             [NodeAnnotation.reboot, TrialNode.holdAnnotation]
-            + (isReplaced ? [RolloutPlanner.needsUpdate] + ReleasedHold.traces : [])
+            + (isReplaced ? [RolloutPlanner.needsUpdate, Trial.annotation, Trial.formerAnnotation] : [])
         return try await drain.takeBack(name, removing: others)
     }
 
@@ -55,16 +55,9 @@ struct NodeDrain {
 
     /// Names the kubelet settings that a node has to leave to a rolling update; `nil` for none.
     func hold(_ name: String, node: JSONValue?, settings: String?) async throws {
-        guard let node else { return }
+        guard let node, node.annotation(TrialNode.holdAnnotation) != settings else { return }
         var marks = [TrialNode.holdAnnotation: settings.map(JSONValue.string) ?? .null]
         marks[TurnCall.annotation] = settings == nil ? .some("released") : .some(.null)
-        if ReleasedHold.isOn(TrialNode(node)) {
-            // The rolling update takes the machine out of the waves, or leaves it to them.
-            guard settings != nil else { return }
-            marks[Trial.annotation] = .some(.null)
-        } else if node.annotation(TrialNode.holdAnnotation) == settings {
-            return
-        }
         try await api.merge(["metadata": ["annotations": .object(marks)]], into: Self.path(name))
     }
 

@@ -10,28 +10,20 @@ enum NodeupAge {
     case older
     /// It is older, and only an operator can upgrade it.
     case packaged
-    /// It changes only with its machine, which has not reported or has a nodeup that takes no tasks.
+    /// It changes only with its machine, which has not reported, or reports a release that cannot be upgraded in place.
     case fixed
 
     static let packageAdvice =
         "its nodeup is older; where a package owns it, run apt-get install --only-upgrade nodeup"
         + " && systemctl restart nodeup nodeup-monitor"
 
-    init(of report: AgentStatus?, for config: NodeConfig?, in generation: Int) {
-        guard let report, let config, report.understands(.tasks) else {
+    init(of report: AgentStatus?, for config: NodeConfig?) {
+        guard let report, let config, report.isSupported else {
             self = .fixed
             return
         }
-        if report.understands(.turns) {
-            let wanted = config.narrowed(to: report.architecture).ownNodeup?.sha256
-            let isOlder = wanted != nil && report.programDigest != nil && report.programDigest != wanted
-            self = !isOlder ? .current : report.isPackaged == true ? .packaged : .older
-        } else if config.hasSuccessor {
-            // A released nodeup does not say who owns it, but only a package's outlasts its successor's task.
-            let hasRunTask = report.generation == generation && report.phase == .converged && report.failure == nil
-            self = hasRunTask ? .packaged : .older
-        } else {
-            self = .fixed
-        }
+        let wanted = config.narrowed(to: report.architecture).ownNodeup?.sha256
+        let isOlder = wanted != nil && report.programDigest != nil && report.programDigest != wanted
+        self = !isOlder ? .current : report.isPackaged == true ? .packaged : .older
     }
 }

@@ -11,22 +11,10 @@ struct OperatorTurn {
     private let turn: ControlPlaneTurn
 
     /// `nil` for fewer than three control planes, of which none can be spared anyway.
-    init?(
-        of cluster: ResolvedCluster,
-        through api: any KubernetesAPI,
-        in repository: ClusterRepository,
-        _ world: any World
-    ) {
+    init?(of cluster: ResolvedCluster, through api: any KubernetesAPI, _ world: any World) {
         guard cluster.etcd.etcdMembers.count >= 3 else { return nil }
         var turn = ControlPlaneTurn(api: OperatorAPI(api: api)) { world.now }
         turn.survey = { try await Self.survey(through: api) }
-        turn.hasReleasedAgents = {
-            for machine in cluster.machines where machine.role == .controlPlane {
-                let board = try await StatusBoard.read(of: cluster.name, in: repository.store, machine: machine.name)
-                if board.report(of: "protokube", on: machine.name)?.understands(.turns) == false { return true }
-            }
-            return false
-        }
         self.turn = turn
     }
 
@@ -41,7 +29,7 @@ struct OperatorTurn {
 
     /// The live check of the first protokube that answers, since only they reach etcd.
     ///
-    /// Released ones never do, which leaves the members' reports in the store.
+    /// If none does, the members' reports in the store decide.
     private static func survey(through api: any KubernetesAPI) async throws -> ControlPlaneSurvey? {
         for node in try await OperatorAPI(api: api).controlPlanes() where node.isReady {
             let path = "/api/v1/nodes/http:\(node.name):\(ControlPlaneSurvey.port)/proxy\(ControlPlaneSurvey.path)"

@@ -100,7 +100,7 @@ final class Rollout {
             for machine in machines {
                 let architecture = nodes[machine.name]?.member(at: "status.nodeInfo.architecture")?.string ?? ""
                 let config = published.target.configs[machine.group]?.narrowed(to: Architecture(named: architecture))
-                let settings = isHeld(machine) ? try config?.digest(for: machine.nodeupLevel) : nil
+                let settings = isHeld(machine) ? try config.map { try TrialSettings($0).digest } : nil
                 try await drain.hold(machine.name, node: nodes[machine.name], settings: settings)
             }
             return nil

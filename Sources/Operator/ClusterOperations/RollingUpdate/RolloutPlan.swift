@@ -43,8 +43,6 @@ public struct RolloutPlan: Sendable {
         var skipsWaves = false
         /// Whether its cost is only that of new agents.
         package internal(set) var isOfAgents = false
-        /// What its nodeup understands, which decides on the digest by which it knows a change.
-        var nodeupLevel: FeatureLevel?
         /// Whether an operator has to upgrade its nodeup.
         var awaitsPackage = false
         /// What the generation alone costs, for a machine that is to be rebooted.

@@ -80,8 +80,7 @@ package struct RolloutPlanner {
         return RolloutPlan(
             groups: groups.filter(isFirst) + groups.filter { !isFirst($0) },
             unfinished: record?.state,
-            warnings: (options.reboots ? unaware(among: groups) : []) + packaged(among: groups) + spared
-                + costlyWhileParked(among: groups)
+            warnings: packaged(among: groups) + spared + costlyWhileParked(among: groups)
         )
     }
 
@@ -90,14 +89,6 @@ package struct RolloutPlanner {
         let shared = target.cluster.cluster.spec.rollingUpdate?.drainAndTerminate
         let isAllowed = group.spec.spec.rollingUpdate?.drainAndTerminate ?? shared ?? true
         return !isAllowed && group.machines.contains { $0.cost >= .drain }
-    }
-
-    private func unaware(among groups: [RolloutPlan.Group]) -> [String] {
-        let names = groups.flatMap(\.machines).map(\.name).filter {
-            board.report(of: "nodeup", on: $0)?.understands(.maintenance) == false
-        }
-        return names.isEmpty
-            ? [] : ["the nodeup of \(TrafficCheck.listing(names)) is too old to say whether a reboot is pending"]
     }
 
     private func packaged(among groups: [RolloutPlan.Group]) -> [String] {
@@ -212,7 +203,7 @@ package struct RolloutPlanner {
         var machine = reported(found)
         (machine.twin, machine.isDetached) = (place.names.first { $0 != name }, found.isDetached)
         var digest = target.digest(of: place, launchedFrom: found.launchDigest)
-        let nodeup = NodeupAge(of: report, for: target.configs[found.instanceGroup], in: target.generation)
+        let nodeup = NodeupAge(of: report, for: target.configs[found.instanceGroup])
         if nodeup != .fixed { digest[.nodeup] = nil }
         var change = MachineChange(launchedFrom: found.launchDigest, instead: digest) ?? change(of: found, report)
         if nodeup == .older { change.add(agent: "nodeup") }
@@ -231,7 +222,6 @@ package struct RolloutPlanner {
             change.cost = .drain
         }
         (machine.cost, machine.reason) = (change.cost, change.reason)
-        machine.nodeupLevel = FeatureLevel.allCases.last { report?.understands($0) == true }
         machine.isOfAgents = change.isOfAgents
         machine.awaitsPackage = nodeup == .packaged && change.cost < .replace
         if machine.awaitsPackage, machine.reason.isEmpty { machine.reason = NodeupAge.packageAdvice }
@@ -245,7 +235,7 @@ package struct RolloutPlanner {
             || report?.failure?.code == TrialCode.waiting
             || report?.faults.first != nil
             || nodes?[name].map(NodeDrain.isCordonedForUpdate) == true
-        machine.skipsWaves = target.isUrgent && machine.role == .node && report?.understands(.urgency) == true
+        machine.skipsWaves = target.isUrgent && machine.role == .node
         return machine
     }
 
@@ -253,11 +243,10 @@ package struct RolloutPlanner {
         var change = MachineChange()
         if let old = running[machine.name], let new = target.configs[machine.instanceGroup] {
             let architecture = report?.architecture
-            let isUrgent = target.isUrgent && report?.understands(.urgency) == true
             change = MachineChange(
                 from: old.narrowed(to: architecture),
                 to: new.narrowed(to: architecture),
-                isUrgent: isUrgent
+                isUrgent: target.isUrgent
             )
         } else if let number = report?.generation, number != target.generation {
             change = MachineChange(cost: .restart, reason: "the store no longer has its generation")

@@ -87,7 +87,7 @@ extension RolloutWatch {
     func untilTurn(of machine: RolloutPlan.Machine) -> RolloutStep {
         guard machine.role == .controlPlane else { return .sequence([]) }
         let turn = wait("\(machine.name) did not get its turn", within: limit) { [self] drain in
-            try await OperatorTurn(of: cluster, through: drain.api, in: update.repository, update.world)?
+            try await OperatorTurn(of: cluster, through: drain.api, update.world)?
                 .take(for: .rollingUpdate, on: machine.name, at: machine.address)?.description
         }
         return .sequence([untilQuorum(without: machine.name), turn])
@@ -96,7 +96,7 @@ extension RolloutWatch {
     func giveBackTurn(of machine: RolloutPlan.Machine) async throws {
         guard machine.role == .controlPlane, machine.cost >= .drain else { return }
         try await kubernetes("giving back the turn of \(machine.name)") { [self] drain in
-            try await OperatorTurn(of: cluster, through: drain.api, in: update.repository, update.world)?
+            try await OperatorTurn(of: cluster, through: drain.api, update.world)?
                 .giveBack(.rollingUpdate, on: machine.name)
         }
     }
@@ -133,7 +133,7 @@ extension RolloutWatch {
         }
     }
 
-    /// Whether a worker is ready, and only has yet to stay up; a released nodeup never says so.
+    /// Whether a worker is ready, and only has yet to stay up.
     func hasPassedOnce(_ machine: String) async throws -> Bool {
         let board = try await StatusBoard.read(of: cluster.name, in: update.repository.store, machine: machine)
         guard let report = board.report(of: "nodeup", on: machine), report.health?.hasPassedOnce == true,

@@ -37,8 +37,6 @@ extension ClusterUpdate {
         renderer.usesGossip = usesGossip
         renderer.held = request.held
         renderer.secondStores = cluster.secondStores(beside: store.url)
-        renderer.successorGroups = ReleasedNodeups(cluster: cluster, board: board, inForce: inForce)
-            .groups(gettingAgentsOf: lock, at: now)
         renderer.hasNodeDefaults = inForce?.nodes.values.contains { $0.hasNodeDefaults == true } ?? true
         let zone = ClusterZone(of: cluster.name, by: inForce, in: repository, world)
         renderer.names = try await ClusterZone(declaredFor: cluster, after: zone, in: repository, world)?.names

@@ -46,16 +46,4 @@ extension ClusterUpdate {
             for machine in launched where !leaving.contains(machine.name) { known[machine.name] = machine.address }
         }
     }
-
-    /// An older nodeup would ignore the setting, and its API server could not read what the others write.
-    func refuseEncryptionBesideOlderMachines() async throws {
-        guard cluster.cluster.spec.encryptionConfig == true else { return }
-        let controlPlanes = cluster.machines.filter { $0.role == .controlPlane }.map(\.name)
-        var older: [String] = []
-        for name in try await repository.machinesWithoutKey(in: cluster) where controlPlanes.contains(name) {
-            if try await !store.list(layout.statuses(on: name)).isEmpty { older.append(name) }
-        }
-        try MachineReplacement(of: older, in: cluster.name)?
-            .refuse("are too old for spec.encryptionConfig, so leave it out until they are replaced")
-    }
 }

@@ -87,7 +87,6 @@ extension ClusterUpdate {
         var removal = try await checkedRemoval(of: launched, stored.board, stored.etcdRecords)
         removal.candidates += try await stranded(among: launched)
         if request.isUrgent { removal = MachineRemoval(spared: removal.endangered) }
-        try await refuseEncryptionBesideOlderMachines()
         var addresses = cluster.recordedAddresses ?? [:]
         for machine in launched { addresses[machine.name] = machine.address }
         try cluster.refuseBalancerAddresses(of: addresses)
@@ -101,7 +100,6 @@ extension ClusterUpdate {
             hasTerminationHandler: inForce?.nodes.values.contains { $0.controlPlane?.terminationQueue != nil } == true
                 && cluster.rules.noticeQueue(of: cluster.cluster) != nil
         )
-        try OlderMachineCheck(cluster: cluster, board: stored.board).run(publishing: desired.objects, over: inForce)
         changes += try await rollbackChanges(publishing: desired.objects, checked, beside: stored)
 
         desired.cloud.launch = try await launch(of: desired.cloud.machines, after: changes, removal, checked, stored)
@@ -236,7 +234,7 @@ extension ClusterUpdate {
             changes.append(PlanEntry(.delete, PlanEntry.dnsRecordsKind, zone.names.zone))
         }
         if let change = try await declarationChange(beside: changes) { changes.append(change) }
-        if request.isUrgent { changes.append(UrgentPublication(cluster: cluster, board: stored.board).entry) }
+        if request.isUrgent { changes.append(UrgentPublication(cluster: cluster).entry) }
         changes += request.past?.losses ?? []
         return changes + (try await agentChanges(for: checked.lock))
     }

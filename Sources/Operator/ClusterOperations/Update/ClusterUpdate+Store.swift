@@ -25,9 +25,7 @@ extension ClusterUpdate {
     package func warnings(about plan: UpdatePlan) async -> [String] {
         var lines = RuntimeAge.warnings(for: cluster) + UnsupportedImage.warnings(for: cluster) + plan.addonWarnings
         lines += RemovedSettings.warnings(for: cluster, in: cluster.kubernetesVersion, serving: cluster.servedVersion)
-        if request.isUrgent, !request.isPreview {
-            lines += UrgentPublication(cluster: cluster, board: plan.board).warnings
-        }
+        if request.isUrgent, !request.isPreview { lines.append(UrgentPublication.warning) }
         if !plan.removal.spared.isEmpty {
             lines.append(
                 "\(Urgency.option) deletes no machine, so it only publishes, and leaves the cloud as it is with"

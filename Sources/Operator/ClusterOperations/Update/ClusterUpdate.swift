@@ -131,7 +131,6 @@ public struct ClusterUpdate: Sendable {
         let zone =
             plan.changes.contains { $0.kind == PlanEntry.dnsRecordsKind }
             ? await checked.abandonedZone(by: desired.objects) : nil
-        await holdReleasedWorkers(for: desired.objects, plan, progress: progress)
         let published = try await publish(desired.objects, over: plan.standing, keyring)
         if let published { progress("publish generation \(published)") }
         let machineCount = Set(plan.board.reports.map(\.instance)).count
@@ -167,25 +166,6 @@ public struct ClusterUpdate: Sendable {
         await doorbell?.ring(bell)
         if cluster.isParked, request.cloudTarget == nil { progress(cluster.parkingNote) }
         return head
-    }
-
-    /// An update never depends on the API; without the holds, these workers follow their own release's rule.
-    private func holdReleasedWorkers(
-        for objects: [String: [UInt8]],
-        _ plan: UpdatePlan,
-        progress: (String) -> Void
-    ) async {
-        guard plan.board.reports.contains(where: { !$0.understands(.turns) }) else { return }
-        let inForce = await CurrentConfiguration(of: cluster.name, in: plan.view)
-        do {
-            try await ReleasedNodeups(cluster: cluster, board: plan.board, inForce: inForce)
-                .hold(for: objects, of: plan.standing.place.number + 1, through: kubeAPI, at: now)
-        } catch {
-            let reason = CommandFailure.lines(of: error).joined(separator: "; ")
-            progress(
-                "warning: workers with an older nodeup will follow the first of their group all at once: \(reason)"
-            )
-        }
     }
 
     package var cluster: ResolvedCluster { request.cluster }

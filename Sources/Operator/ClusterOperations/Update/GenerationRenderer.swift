@@ -29,8 +29,6 @@ struct GenerationRenderer {
     /// Where control planes keep the cluster's names.
     var names: PublishedNames?
     var held = HeldGroups()
-    /// The instance groups in which a released nodeup has to install its successor.
-    var successorGroups: Set<String> = []
 
     /// The objects by name: `nodes/<instance group>.json`, `addons/<name>.json`, `assets.lock.json` and `spec/…`.
     func objects() throws -> [String: [UInt8]] {
@@ -39,8 +37,7 @@ struct GenerationRenderer {
         objects[AssetLock.objectName] = try encoded(lock)
         if !cluster.launchAliases.isEmpty { objects[LaunchAliases.objectName] = try encoded(cluster.launchAliases) }
         for group in cluster.groups {
-            var config = held.applied(to: try config(of: group))
-            if successorGroups.contains(config.instanceGroup) { config = config.withSuccessor }
+            let config = held.applied(to: try config(of: group))
             objects["nodes/\(group.metadata.name).json"] = try encoded(config)
             if config.role == .controlPlane {
                 builtIn = try Catalogue.standard.builtInAddons(of: cluster, controlPlane: config)

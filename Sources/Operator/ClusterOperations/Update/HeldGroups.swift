@@ -39,14 +39,7 @@ struct HeldGroups: Sendable {
 
     /// A held group keeps its settings, but follows in what the whole cluster must agree on.
     func applied(to new: NodeConfig) -> NodeConfig {
-        guard var config = configs[new.instanceGroup]?.taking(from: new, where: \.isShared) else { return new }
-        // Workers with a newer nodeup would wait in vain for a released protokube to give them their turns.
-        if config.nodeup == nil {
-            config.nodeup = new.nodeup
-            config.assets["protokube"] = new.assets["protokube"]
-            config.arm64Assets?["protokube"] = new.arm64Assets?["protokube"]
-        }
-        return config
+        configs[new.instanceGroup]?.taking(from: new, where: \.isShared) ?? new
     }
 
     /// Writes the unpublished specs again after a generation, so that the next update does not take them for old copies.

@@ -6,7 +6,6 @@ import ClusterState
 /// What the plan says of a generation that is published as urgent.
 struct UrgentPublication {
     let cluster: ResolvedCluster
-    let board: StatusBoard
 
     /// The mark for the generation's manifest.
     static func urgency(of cluster: ResolvedCluster) -> Urgency {
@@ -27,24 +26,13 @@ struct UrgentPublication {
                 "each starts once the one before has passed or has been silent for five minutes; one that goes back stops the others",
             ]
         }
-        return PlanEntry(.modify, "urgency", notes: notes + olderAgents)
+        return PlanEntry(.modify, "urgency", notes: notes)
     }
 
     /// For whoever publishes without having seen the plan.
-    var warnings: [String] { ["the generation is urgent: \(Self.risk)"] + olderAgents }
+    static let warning = "the generation is urgent: \(risk)"
 
     private static let risk = "all workers take it at once, without being drained"
-
-    private var olderAgents: [String] {
-        let older = cluster.machines.filter { machine in
-            machine.role.agents.contains { board.report(of: $0, on: machine.name)?.understands(.urgency) == false }
-        }
-        guard !older.isEmpty else { return [] }
-        return [
-            "the agents of \(TrafficCheck.listing(older.map(\.name))) are older and ignore \(Urgency.option), so they"
-                + " wait as usual; there, nodeup apply goes ahead"
-        ]
-    }
 
     private static func controlPlanes(of cluster: ResolvedCluster) -> [ResolvedMachine] {
         cluster.machines.filter { $0.role == .controlPlane }.sorted { $0.name < $1.name }

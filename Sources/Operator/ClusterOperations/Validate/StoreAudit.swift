@@ -50,14 +50,12 @@ package struct StoreAudit {
             )
             lines.append("the update creates the cluster's keyring, \(path); keep a copy of it")
         }
-        let older = MachineReplacement(of: try await repository.machinesWithoutKey(in: cluster), in: cluster.name)
-        if older == nil, let keyring = try await repository.keyringPlace(of: cluster.name).available(),
+        if let keyring = try await repository.keyringPlace(of: cluster.name).available(),
             keyring.requiresMachineKeys != true
         {
-            lines.append("every machine has its own key now; \(update) starts to require them")
+            lines.append("reports and kubelets are not verified yet; \(update) starts to require the machines' keys")
         }
         return lines
-            + (older?.failure("have no key of their own, so reports and kubelets are not verified yet").reasons ?? [])
     }
 
     /// All findings, one line each; none if there is no generation to compare with.

@@ -47,25 +47,11 @@ package struct ObjectDifference {
                 documents = documents.map(Self.withoutDigests)
             }
             guard documents.count == 2 else { return entry }
-            if name.hasPrefix("nodes/") { documents = documents.map(Self.abridgingSuccessor) }
             if !name.hasPrefix("spec/") { documents = documents.map(Self.keyed) }
             entry.fields = FieldChange.between(documents[0], and: documents[1])
             if AddonIndex.key(of: name) != nil { entry.fields = entry.fields.map(secrets.hidden) }
             return entry
         }
-    }
-
-    /// A node's configuration with one line in place of the tasks that upgrade a released nodeup, which hold a script.
-    private static func abridgingSuccessor(_ config: JSONValue) -> JSONValue {
-        let tasks = config["tasks"]?.array ?? []
-        let own = tasks.filter { $0["field"]?.string != OperatorTask.successorField }
-        guard own.count < tasks.count else { return config }
-        var config = config
-        config["tasks"] = own.isEmpty ? .none : .some(.array(own))
-        config["assets"]?["nodeup"] = .none
-        config["arm64Assets"]?["nodeup"] = .none
-        config["nodeup"]?["installedBy"] = "a task for older releases"
-        return config
     }
 
     private static func withoutDigests(_ index: JSONValue) -> JSONValue {

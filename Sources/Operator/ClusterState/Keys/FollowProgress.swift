@@ -48,6 +48,7 @@ package struct FollowProgress: Sendable {
             let isConverged = report.map { $0.phase == .converged && ($0.generation ?? 0) >= head } ?? false
             let wait = report?.failure?.code == TrialCode.waiting ? report?.failure : nil
             let rollback = report?.failedGeneration == head && report?.phase == .failed ? report?.failure : nil
+            let disruption = report?.failure?.code == DisruptiveChange.code ? report?.failure : nil
             return Row(
                 machine: machine.name,
                 role: machine.role.rawValue,
@@ -56,7 +57,7 @@ package struct FollowProgress: Sendable {
                 hasFollowed: isConverged && api >= head && wait == nil && report?.faults == [],
                 obstacle: isConverged
                     ? Self.rejection(by: board.report(of: "protokube", on: machine.name), after: report)
-                    : rollback ?? report.flatMap { Self.obstacle($0, cluster.advice) } ?? disruptions[machine.name],
+                    : rollback ?? disruption ?? disruptions[machine.name],
                 wait: wait
             )
         }
@@ -110,10 +111,7 @@ package struct FollowProgress: Sendable {
                 let new = try? await NodeConfig(name, in: current),
                 let change = DisruptiveChange(from: old.narrowed(to: architecture), to: new.narrowed(to: architecture))
             else { continue }
-            let isUrgent =
-                current.manifest.urgency != nil
-                && board.report(of: "nodeup", on: machine.name)?.understands(.urgency) == true
-            if isUrgent, change.yieldsToUrgency(from: old, to: new) { continue }
+            if current.manifest.urgency != nil, change.yieldsToUrgency(from: old, to: new) { continue }
             let failure = change.failure(of: machine.name, in: cluster.name, generation: head, cloud: cluster.facts)
             disruptions[machine.name] = AgentFailure(
                 code: failure.code,
@@ -141,7 +139,7 @@ package struct FollowProgress: Sendable {
             } else if isOverdue {
                 "[generation-not-followed] it should have been applied by now; \(command)"
             } else {
-                "it will be applied within about a minute; if not: \(command)"
+                "it will be applied automatically; if not: \(command)"
             }
         return "runs generation \(row.generation ?? 0), but \(head) is current: \(reason)"
     }
@@ -156,16 +154,6 @@ package struct FollowProgress: Sendable {
         else { return nil }
         return protokube.failure
     }
-
-    private static func obstacle(_ report: AgentStatus, _ advice: MachineAdvice) -> AgentFailure? {
-        if let failure = report.failure, failure.code == DisruptiveChange.code { return failure }
-        guard !report.understands(.following) else { return nil }
-        return AgentFailure(
-            code: "nodeup-older",
-            message: "the version of nodeup on \(report.instance) is too old to look for new generations",
-            hint: advice.running("nodeup apply", on: report.instance)
-        )
-    }
 }
 
 extension FollowProgress {
@@ -174,7 +162,7 @@ extension FollowProgress {
         guard !rows.isEmpty else { return [] }
         let others = rows.count - hindrances.count
         let machines = others == 1 ? "1 machine applies it" : "\(others) machines apply it"
-        return ["Generation \(head) is published; \(machines) automatically within about a minute."]
+        return ["Generation \(head) is published; \(machines) automatically."]
             + hindrances.map { " * \($0)" }
     }
 

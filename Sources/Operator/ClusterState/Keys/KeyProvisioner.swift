@@ -41,8 +41,7 @@ package struct KeyProvisioner {
         names += try await unpublished(keysets).map { "keyset/\($0.name) certificates" }
         if try await trust() != keyring.trust { names.append("keyset/signing certificates") }
         names += try await ReaderKeyList.outdated(in: store, by: keyring).map { "keyset/\($0.reader.keyset) list" }
-        if try await hasReplacedOlderMachines(keyring) { names.append("requirement of machine keys") }
-        if try await !tokenless(keyring).isEmpty { names.append("secret/\(Self.token)") }
+        if keyring.requiresMachineKeys != true { names.append("requirement of machine keys") }
         if try await !endpoints().isPrepared() { names.append("discovery") }
         if keyring.requiresCodes != true { names.append("authentication codes") }
         return names.sorted()
@@ -62,30 +61,10 @@ package struct KeyProvisioner {
         // An interrupted run may have written only the sealed part of a keyset.
         for keyset in try await unpublished(mine.keysets()) { try await mine.publish(keyset) }
         for list in try await ReaderKeyList.outdated(in: store, by: keyring) { try await list.publish() }
-        for reader in try await tokenless(keyring) {
-            try await mine.write(["token": "unused.0000000000000000"], as: Self.token, for: reader, when: .always)
-        }
         try await endpoints().prepare()
         try await gossipKey.create(with: keyring)
-        if try await hasReplacedOlderMachines(keyring) { try await repository.requireMachineKeys(of: cluster.name) }
+        if keyring.requiresMachineKeys != true { try await repository.requireMachineKeys(of: cluster.name) }
         return try await place.existing()
-    }
-
-    private func hasReplacedOlderMachines(_ keyring: Keyring) async throws -> Bool {
-        keyring.requiresMachineKeys == true ? false : try await repository.machinesWithoutKey(in: cluster).isEmpty
-    }
-
-    /// It grants nothing any more, but the nodeup of an older release follows no generation without it.
-    private static let token = "bootstrap-token"
-
-    private func tokenless(_ keyring: Keyring) async throws -> [SecretReader] {
-        guard keyring.requiresMachineKeys != true else { return [] }
-        var readers: [SecretReader] = []
-        for reader in [SecretReader.controlPlane, .node]
-        where try await store.read(layout.secret(Self.token, for: reader))?.isRejected != false {
-            readers.append(reader)
-        }
-        return readers
     }
 
     private func endpoints() throws -> APIEndpoints { try APIEndpoints(store: store, layout: layout) }

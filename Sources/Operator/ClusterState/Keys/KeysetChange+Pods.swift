@@ -9,8 +9,6 @@ extension KeysetChange {
     /// server.
     package func checkPodsTrust(_ id: String?, _ world: any World) async throws {
         guard name == KeysetName.kubernetes, !isForced else { return }
-        let older = try await repository.machinesWithoutKey(in: cluster)
-        try MachineReplacement(of: older, in: cluster.name)?.refuse("cannot get certificates from a new authority")
         let keyset = try await repository.secrets(of: cluster.name).keyset(name).keyset
         let promoted = try KeysetStep.promote(id).applied(to: keyset, of: cluster.name)
         guard let pair = promoted.primaryPair, pair.id != keyset.primary else { return }

@@ -26,15 +26,6 @@ extension ClusterRepository {
         try await changeKeyring(of: cluster) { $0.requiresMachineKeys = true }
     }
 
-    /// The machines that an older release has launched, or that have not reported anything else yet.
-    package func machinesWithoutKey(in cluster: ResolvedCluster) async throws -> [String] {
-        guard let keyring = try await keyringPlace(of: cluster.name).available(), keyring.requiresMachineKeys != true,
-            // Another operator, with another copy of the keyring, may have finished the move.
-            await CurrentConfiguration(of: cluster.name, in: self)?.hasMachineKeys != true
-        else { return [] }
-        return try await machines(of: cluster, unknownTo: keyring)
-    }
-
     /// The declared machines whose nodeup has not reported with a key from a keyring.
     func machines(of cluster: ResolvedCluster, unknownTo keyring: Keyring) async throws -> [String] {
         let keys = try cluster.machines.map {

@@ -282,14 +282,8 @@ package struct KeyringLocation: Sendable {
         return keyring
     }
 
-    /// Whether the store offers a keyring to an operator who has none, and has not named a file.
-    func isOnlyInStore() async throws -> Bool {
-        guard file == nil, own != nil, try await read() == nil else { return false }
-        return try await store.read(layout.keyring()) != nil
-    }
-
-    /// Moves the keyring from the store to a file unless it is in doubt, and returns what the operator has to know.
-    package func moveOutOfStore(if isGenuine: (Keyring) -> Bool = { _ in true }) async throws -> [String] {
+    /// Moves the keyring from the store to a file, and returns what the operator has to know.
+    package func moveOutOfStore() async throws -> [String] {
         guard let path, let object = try await store.read(layout.keyring()) else {
             throw CommandFailure(
                 "\(store.url) has no keyring of \(layout.clusterName)",
@@ -297,7 +291,6 @@ package struct KeyringLocation: Sendable {
             )
         }
         var stored = try decode(object.bytes, at: "\(store.url)/\(layout.keyring())")
-        guard isGenuine(stored) else { return [] }
         stored.revision = (stored.revision ?? 0) + 1
         let kept = try read(at: path)?.keyring ?? write(new: stored, to: path)
         guard kept.readers == stored.readers, kept.signing == stored.signing else {
@@ -374,9 +367,8 @@ extension KeyringLocation {
         CommandFailure(
             "\(store.url)/\(try layout.keyring()) is not used, since whoever can write to the store could have put it there",
             remedy:
-                "pass the cluster's keyring with --keyring FILE; if an older release has kept it in the store, the next"
-                + " update moves it here once a running control plane confirms it; to move it unconfirmed: kopslite toolbox"
-                + " move-keyring \(layout.clusterName) --yes"
+                "pass the cluster's keyring with --keyring FILE; if an older release has kept it in the store, move it"
+                + " here: kopslite toolbox move-keyring \(layout.clusterName) --yes"
         )
     }
 

@@ -87,7 +87,7 @@ package struct KeysetUsage {
                 of: layout.clusterName,
                 in: ClusterRepository(reopening: store)
             )
-            machines = try await endpoints.authentic().keys.sorted()
+            machines = endpoints.signed.keys.sorted()
         } catch StoreError.corrupt {}
         return try await store.read(machines.compactMap { try? layout.status(of: "nodeup", on: $0) })
             .compactMap { MachineReport.status(in: $0.value, at: $0.key) }

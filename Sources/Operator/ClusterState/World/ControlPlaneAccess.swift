@@ -69,7 +69,7 @@ struct ControlPlaneAccess {
     /// The API servers' own addresses by machine; empty if the operator goes through one address.
     private func ownEndpoints() async throws -> [String: EndpointRecord] {
         guard chosen == nil, balancer == nil else { return [:] }
-        let records = try await PublishedEndpoints(of: cluster.name, in: repository).authentic()
+        let records = try await PublishedEndpoints(of: cluster.name, in: repository).signed
         guard cluster.facts.apiAddress == .perMachine else { return records }
         return records.compactMapValues { record in
             publicAddresses[record.address].map {

@@ -18,7 +18,7 @@ package struct OperatorTask: Codable, Sendable, Equatable {
     /// Whether a machine that runs has to be replaced when it comes, goes or changes; `nil` means no.
     package var needsNewMachine: Bool?
 
-    /// The ``field`` of the tasks by which a released nodeup installs its successor; later ones pass over them.
+    /// The ``field`` of the tasks that 0.5.0 has published for older nodeups; a machine can go back to such a generation.
     package static let successorField = "the upgrade of nodeup"
 
     package init(name: String, field: String, task: JSONValue, stage: Stage) {
@@ -26,5 +26,17 @@ package struct OperatorTask: Codable, Sendable, Equatable {
         self.field = field
         self.task = task
         self.stage = stage
+    }
+}
+
+extension NodeConfig {
+    /// The same configuration without the tasks of ``OperatorTask/successorField`` and their download.
+    package var withoutSuccessor: NodeConfig {
+        var config = self
+        config.assets["nodeup"] = nil
+        config.arm64Assets?["nodeup"] = nil
+        let others = (tasks ?? []).filter { $0.field != OperatorTask.successorField }
+        config.tasks = others.isEmpty ? nil : others
+        return config
     }
 }

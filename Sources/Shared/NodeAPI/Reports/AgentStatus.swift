@@ -34,14 +34,7 @@ public struct AgentStatus: Codable, Sendable, Equatable {
     /// The duration of each finished phase or long task, in order of completion.
     public var spans: [Span]
 
-    /// Whether the machine checks for new generations every minute; `nil` if its nodeup does not support that.
-    public var looksForGenerations: Bool?
-
-    /// Whether nodeup applies the operator's tasks and the other settings of their release; `nil` means no.
-    package var takesTasks: Bool?
-    /// Whether nodeup offers metrics and passes on the addresses for etcd's; `nil` means no.
-    package var hasMetrics: Bool?
-    /// The highest ``FeatureLevel`` of the agent, which may be one that this release does not know.
+    /// The ``FeatureLevel`` of the agent, which may be one that this release does not know.
     package var featureLevel: Int?
     /// The SHA-256 of the installed nodeup; `nil` from protokube and from older releases.
     package var programDigest: String?

@@ -116,7 +116,7 @@ package struct ChangeGate: Sendable {
         try await edit { $0.owed = seen.trial == nil ? request.entering(.withdrawn, at: request.since) : $0.owed }
         let obstacle: Obstacle?
         do {
-            obstacle = try await admission.ask(for: request, holds: seen.offer.holds, isOnTrial: seen.trial != nil)
+            obstacle = try await admission.ask(for: request, isOnTrial: seen.trial != nil)
         } catch let error where !(error is CancellationError) {
             try await noteSilence(since: seen.now)
             return .missing("\(error)")

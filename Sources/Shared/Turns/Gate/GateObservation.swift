@@ -22,14 +22,11 @@ package struct Offer: Sendable {
     package var settings: (offered: String, present: String)
     /// The digests of the single values that the machine does not have yet.
     package var additions: Set<String> = []
-    /// The digests by which a rolling update of any release may hold the change.
-    package var holds: [String]
 
     package init(_ request: Trial, created: Date, settings: (offered: String, present: String)) {
         self.request = request
         self.created = created
         self.settings = settings
-        holds = [request.change]
     }
 
     var needsTurn: Bool { needsTrial || disruption != .nothing }

@@ -79,16 +79,11 @@ struct MonitoringTests {
         #expect(result.notes.contains("need the state store to start etcd after a power cut"), "\(result.notes)")
     }
 
-    @Test func anOlderNodeupWouldDropEtcdsAddresses() async throws {
+    @Test func etcdsAddressesRestartItsMembers() async throws {
         let scene = try await UpgradeScene("1.34.3")
         try await scene.bench.succeed(
             "set cluster \(UpgradeScene.cluster) spec.etcdClusters[0].manager.listenMetricsURLs=http://0.0.0.0:8081"
         )
-        var status = AgentStatus.sample("control-plane-local-a-1", .converged)
-        status.hasMetrics = nil
-        try await scene.bench.report(status)
-        await scene.refused(UpgradeScene.update, saying: "too old for the change of listenMetricsURLs")
-        try await scene.follow()
         let before = try #require(await scene.published().nodes["control-plane-local-a"])
         try await scene.bench.succeed(UpgradeScene.update)
         let after = try #require(await scene.published().nodes["control-plane-local-a"])

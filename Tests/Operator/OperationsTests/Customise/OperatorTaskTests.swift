@@ -110,12 +110,6 @@ struct OperatorTaskTests {
             "  role: Node\n",
             "  role: Node\n  hooks: [{name: tune, manifest: ExecStart=/a}]\n"
         )
-        var status = AgentStatus.sample("nodes-1", .converged)
-        status.takesTasks = nil
-        try await scene.bench.report(status)
-        await scene.refused(UpgradeScene.update, saying: "nodeup that is too old")
-
-        try await scene.follow()
         let before = try #require(await scene.published().nodes["nodes"])
         let plan = try await scene.bench.succeed("update cluster \(UpgradeScene.cluster)")
         #expect(plan.contains("service:tune.service"), "\(plan)")

@@ -20,12 +20,10 @@ import Testing
         _ machine: String,
         at generation: Int,
         _ bench: Bench,
-        looks: Bool = true,
         failure: AgentFailure? = nil
     ) async throws {
         var status = AgentStatus.sample(machine, .converged, failure: failure)
         status.generation = generation
-        status.looksForGenerations = looks ? true : nil
         try await bench.report(status)
         guard machine == Self.machines[0] else { return }
         var protokube = AgentStatus.sample(machine, .converged, agent: "protokube")
@@ -41,16 +39,15 @@ import Testing
 
     @Test func anUpdateSaysWhoFollowsAndWhoDoesNot() async throws {
         var bench = try await Bench.withGeneration()
-        for machine in Self.machines { try await report(machine, at: 1, bench, looks: machine != "nodes-1") }
+        for machine in Self.machines { try await report(machine, at: 1, bench, failure: machine == "nodes-1" ? Self.waits : nil) }
         try await bench.edit("instancegroups nodes", "  nodeLabels:\n", "  nodeLabels:\n    team: blue\n")
         let updated = await bench.run("update cluster demo.example.com --yes")
         #expect(updated.code == 0, "\(updated.text)")
         #expect(
             updated.output.contains(
                 """
-                Generation 2 is published; 1 machine applies it automatically within about a minute.
-                 * nodes-1 needs attention: [nodeup-older] the version of nodeup on nodes-1 is too old to look for new \
-                generations; kopslite toolbox exec nodes-1 --name demo.example.com -- nodeup apply
+                Generation 2 is published; 1 machine applies it automatically.
+                 * nodes-1 needs attention: [waits-for-operator] pods have to leave first; kubectl drain nodes-1
                 """
             ),
             "\(updated.output)"
@@ -97,7 +94,6 @@ import Testing
     private func rows(
         followed: Int,
         age: TimeInterval,
-        looks: Bool = true,
         failure: AgentFailure? = nil
     ) async throws -> (problems: [String], warnings: [String]) {
         let bench = try await Bench.withGeneration()
@@ -106,7 +102,6 @@ import Testing
         observation.generation = (number: 2, since: observation.taken.addingTimeInterval(-age))
         var status = AgentStatus.sample("nodes-1", .converged, failure: failure)
         status.generation = followed
-        status.looksForGenerations = looks ? true : nil
         observation.board.reports = [status]
         let validation = ClusterValidation(cluster: cluster, observation: observation)
         return (
@@ -122,7 +117,7 @@ import Testing
         #expect(early.problems.isEmpty)
         #expect(
             early.warnings == [
-                "runs generation 1, but 2 is current: it will be applied within about a minute; if not: kopslite toolbox"
+                "runs generation 1, but 2 is current: it will be applied automatically; if not: kopslite toolbox"
                     + " exec nodes-1 --name demo.example.com -- nodeup apply"
             ]
         )
@@ -140,8 +135,6 @@ import Testing
         let waits = try await rows(followed: 1, age: 1, failure: Self.waits)
         #expect(waits.problems.count == 1 && waits.warnings.isEmpty)
         #expect(waits.problems[0].hasSuffix("[waits-for-operator] pods have to leave first; kubectl drain nodes-1"))
-        let older = try await rows(followed: 1, age: 1, looks: false)
-        #expect(older.problems.count == 1 && older.problems[0].contains("[nodeup-older]"))
     }
 }
 
@@ -162,7 +155,6 @@ import Testing
         for agent in machine.hasPrefix("control") ? ["nodeup", "protokube"] : ["nodeup"] {
             var status = AgentStatus.sample(machine, phase, agent: agent, failure: failure)
             status.generation = generation
-            status.looksForGenerations = true
             try await bench.report(status)
         }
     }

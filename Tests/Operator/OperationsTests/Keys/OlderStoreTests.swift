@@ -28,30 +28,11 @@ import Testing
             let bytes = key.hasSuffix("/0") ? try #require(Data(base64Encoded: text)) : Data(text.utf8)
             try await bench.store.write(Array(bytes), to: StoreKey(key), when: .always)
         }
-        let stored = try #require(await bench.store.read(ClusterLayout(clusterName: name).keyring()))
-        let key = try Keyring(decoding: stored.bytes, for: name).key(of: .controlPlane)
-        bench.cloud = try cloud(whoseControlPlaneHas: key)
         return bench
     }
 
-    private func cloud(whoseControlPlaneHas key: ReaderKey) throws -> TestCloud {
-        let machine = CloudInventory.Machine(
-            name: TestMachine.name,
-            instanceGroup: "control-plane-local-a",
-            role: .controlPlane,
-            zone: "local-a",
-            address: "10.64.0.2",
-            state: "running"
-        )
-        return TestCloud(
-            machines: [machine],
-            outputs: ["\(machine.name) cat \(ReaderKey.path)": try encodeForStore(key)]
-        )
-    }
-
-    @Test func aKeyringThatTheControlPlaneDoesNotKnowStaysUnused() async throws {
-        var bench = try await bench("older-store")
-        bench.cloud = try cloud(whoseControlPlaneHas: ReaderKey(reader: .controlPlane))
+    @Test func aKeyringInTheStoreStaysUnused() async throws {
+        let bench = try await bench("older-store")
         let before = await bench.store.objects
         let refused = await bench.run(update)
         #expect(refused.code == 1 && refused.notes.contains("keyring.json is not used"), "\(refused.text)")
@@ -61,7 +42,7 @@ import Testing
     }
 
     @Test(
-        "updates move it to the current formats with the same keys, while its machines are replaced",
+        "updates move it to the current formats with the same keys, once its machines are gone",
         .tier(.integration),
         arguments: ["older-store", "store-without-codes"]
     )
@@ -76,25 +57,20 @@ import Testing
         var machine = try await TestMachine(in: before)
         try await bench.report(.sample("nodes-1", .converged), with: nil)
 
+        try await bench.succeed("toolbox move-keyring \(name) --yes")
         // The fixtures' agents are not those of this release.
         #expect(try await bench.obey(update).allSatisfy { $0.hasPrefix("\(update) --accept-new-digests") })
         #expect(await !bench.store.keys.contains { $0.hasSuffix("keyring.json") })
         try await machine.follow(bench)
         let config = try #require(await current().controlPlaneNode())
-        #expect(config.certificateAuthorities == authorities && config.hasMachineKeys == nil)
+        #expect(config.certificateAuthorities == authorities && config.hasMachineKeys == true)
         #expect(
             try await current().manifest.isFromKeyring && config.controlPlane?.etcdClusters[0].backupRecipients != nil
         )
         let addon = String(decoding: try await current().object(named: "addons/bootstrap.json"), as: UTF8.self)
         #expect(!addon.contains("system:bootstrappers"))
-        #expect(try await StatusBoard.read(of: name, in: bench.authenticated).damaged == [])
-
-        let warnings = await bench.run(update).notes
-        #expect(warnings.contains("not verified yet: nodes-1;"), "\(warnings)")
         try await bench.report(.sample("nodes-1", .converged), with: bench.machineKey("nodes-1"))
-        try await bench.succeed(update)
-        try await machine.follow(bench)
-        #expect(try await current().controlPlaneNode()?.hasMachineKeys == true)
+        #expect(try await StatusBoard.read(of: name, in: bench.authenticated).damaged == [])
         try await bench.report(.sample("nodes-1", .converged), with: nil)
         #expect(try await StatusBoard.read(of: name, in: bench.authenticated).damaged.count == 1)
         if fixture == "store-without-codes" { try await checkEtcd(in: bench) }

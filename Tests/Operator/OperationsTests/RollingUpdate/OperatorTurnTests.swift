@@ -77,27 +77,6 @@ struct OperatorTurnTests {
         #expect(table.contains(text) && !table.contains("replace"), "\(table)")
     }
 
-    @Test func aReleasedWorkerGetsItsSuccessorAsATaskAndWaitsForItsWave() async throws {
-        let world = try await FleetWorld(workers: 1)
-        try await report(in: world) { status in
-            status.featureLevel = FeatureLevel.maintenance.rawValue
-            status.programDigest = nil
-        }
-        let update = "update cluster \(Fleet.cluster)"
-        #expect(try await world.succeed(update).contains("restart services on 1 machine (it gets a new nodeup)"))
-        try await world.succeed(update + " --yes")
-        let config = try #require(
-            await CurrentConfiguration(of: Fleet.cluster, in: world.bench.repository)?.nodes["nodes"]
-        )
-        #expect(config.assets["nodeup"] == config.ownNodeup && config.hasSuccessor)
-        for task in config.tasks ?? [] { #expect(try OperatorTask.parse(task.task).id.name == task.name) }
-        #expect(
-            await world.fleet.nodes["nodes-1"]?.annotations[TrialNode.holdAnnotation]?.string == config.kubeletSettings
-        )
-        try await report(in: world) { $0.featureLevel = FeatureLevel.current }
-        #expect(try await world.succeed(update) == "No changes need to be applied\n")
-    }
-
     @Test func progressIsShownAndKeepsAWaitFromRunningOut() async throws {
         var world = try await FleetWorld(workers: 2)
         try await world.bench.edit("ig nodes", "  role:", "  kubelet: {maxPods: 50}\n  role:")

@@ -94,7 +94,7 @@ import Testing
     }
 
     @Test(arguments: ["--node-interval 1s", "--post-hook post", "--interactive", ""])
-    func waitsHooksQuestionsAndReleasedAgentsOverlapNothing(options: String) async throws {
+    func waitsHooksQuestionsAndUnprovenMachinesOverlapNothing(options: String) async throws {
         let (world, line) = try await scene(.replacement, Fleet.Trials(ticks: 4, reportsFirstPass: !options.isEmpty))
         try await world.succeed("\(line) \(options)")
         #expect(await world.fleet.drainedEarly.isEmpty)

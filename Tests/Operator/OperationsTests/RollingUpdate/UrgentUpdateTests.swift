@@ -45,15 +45,12 @@ struct UrgentUpdateTests {
         #expect(try await urgency(in: world) != nil)
     }
 
-    @Test(arguments: [true, false]) func thePlanSaysWhatIsSkippedAndWhoIgnoresIt(isOlder: Bool) async throws {
+    @Test func thePlanSaysWhatIsSkipped() async throws {
         var world = try await FleetWorld(workers: 1)
-        try await report(in: world) { $0.featureLevel = isOlder ? FeatureLevel.turns.rawValue : FeatureLevel.current }
         try await world.bench.edit("ig nodes", "  role:", "  kubelet: {topologyManagerPolicy: best-effort}\n  role:")
         let plan = try await world.succeed(Self.update + " --urgent")
         #expect(plan.contains("wait for no turn, wave, drain or paused rolling update"))
-        #expect(plan.contains("the agents of nodes-1 are older") == isOlder, "\(plan)")
-        #expect(plan.contains("its drain is skipped") != isOlder, "\(plan)")
-        #expect(plan.contains("drain and") == isOlder, "\(plan)")
+        #expect(plan.contains("its drain is skipped") && !plan.contains("drain and"), "\(plan)")
     }
 
     @Test func aChangeThatHasNotMovedForTenMinutesIsNamedWithTheOption() async throws {

@@ -49,9 +49,6 @@ struct MaintenanceSpecTests {
     @Test(.tier(.integration)) func whatTheMachinesRuleOutIsNotPublished() async throws {
         var bench = try await UpgradeScene("1.34.3", "--zones local-b,local-c --control-plane-count 3").bench
         let api = try #require(await bench.repository.resolved(UpgradeScene.cluster).network.apiAddress)
-        var status = AgentStatus.sample("nodes-1", .converged)
-        status.featureLevel = FeatureLevel.maintenance.rawValue - 1
-        try await bench.report(status)
         let address = "10.64.0.77"
         bench.cloud = TestCloud(machines: [
             .init(
@@ -67,7 +64,6 @@ struct MaintenanceSpecTests {
         let unmanaged = "\n  addonOverrides: [{name: metallb, managed: false}]"
         let start = await bench.store.objects
         for (field, reason) in [
-            ("reboots: {hours: 02:00-04:00}", "too old for spec.reboots"),
             ("metalLB: {addresses: [\(address)/32]}\(unmanaged)", "addresses[0]: \(address)/32 holds"),
             ("metalLB: {addresses: [\(api)-\(api)]}\(unmanaged)", "the address of the API"),
         ] {

@@ -12,8 +12,8 @@ import Turns
 /// The laws that hold at every moment are in `SimulatedWorld+Laws.swift`. At the end, a revert has to reach every sound machine.
 @Suite struct ChangeSimulationTests {
     private enum OldFault: CaseIterable {
-        case deadWorkers, deadControlPlane, parkedControlPlane, fullDisk, slowDownloads, failingTask, wrongClock
-        case operatorsWrongClock, storeAway, serverRefusesWrites, copiedGroup, oldCLI
+        case deadWorkers, deadControlPlane, parkedControlPlane, fullDisk, slowDownloads, wrongClock
+        case operatorsWrongClock, storeAway, serverRefusesWrites, copiedGroup
     }
 
     private struct Schedule {
@@ -31,13 +31,9 @@ import Turns
             for index in 0..<planes { world.add(SimulatedMachine("c\(index)", in: "c\(index)", isControlPlane: true)) }
             for index in 0..<3 { world.add(SimulatedMachine("a\(index)", in: "a")) }
             world.add(SimulatedMachine("b0", in: "b"), labelled: faults.contains(.copiedGroup) ? "a" : nil)
-            let hasReleased = number(below: 5) == 0
-            for machine in world.machines {
-                machine.offset = number(below: 4)
-                machine.isReleased = hasReleased && number(below: 2) == 0
-            }
+            for machine in world.machines { machine.offset = number(below: 4) }
             for fault in OldFault.allCases where faults.contains(fault) { try await inflict(fault) }
-            world.log("old faults: \(faults); released: \(world.machines.filter(\.isReleased).map(\.name))")
+            world.log("old faults: \(faults)")
         }
 
         private mutating func inflict(_ fault: OldFault) async throws {
@@ -53,7 +49,6 @@ import Turns
                     let said = Trial(
                         phase,
                         of: "a" + Set<SimulatedSetting>().digest,
-                        kubeletSettings: "",
                         generation: 1,
                         since: world.now
                     )
@@ -64,14 +59,13 @@ import Turns
             case .parkedControlPlane: plane.isParked = isSpare
             case .fullDisk: machine.hasFullDisk = true
             case .slowDownloads: machine.slowRuns = 8
-            case .failingTask: machine.hasFailingTask = true
             case .wrongClock: machine.clockError = pick([-600, 600])
             case .operatorsWrongClock: world.operatorsClockError = pick([-600, 600])
             case .storeAway: machine.lacksStore = true
-            case .serverRefusesWrites where isSpare && !plane.isReleased:
+            case .serverRefusesWrites where isSpare:
                 plane.server.working = SimulatedManifest(kind: .refusesWrites)
                 plane.server.handed = plane.server.working
-            case .serverRefusesWrites, .copiedGroup, .oldCLI: break
+            case .serverRefusesWrites, .copiedGroup: break
             }
         }
 
@@ -79,11 +73,7 @@ import Turns
             switch number(below: 10) {
             case 0..<4:
                 let setting = pick(SimulatedSetting.allCases)
-                let isOfOldCLI = faults.contains(.oldCLI) && number(below: 2) == 0
-                world.publish {
-                    $0.settings.formSymmetricDifference([setting])
-                    $0.isOfOldCLI = isOfOldCLI
-                }
+                world.publish { $0.settings.formSymmetricDifference([setting]) }
             case 4:
                 let kind = pick(SimulatedManifest.Kind.allCases)
                 world.publish { $0.manifest = SimulatedManifest(kind: kind, version: $0.number) }
@@ -110,7 +100,7 @@ import Turns
         var unreverted: [SimulatedMachine] {
             world.machines.filter { machine in
                 let hasManifest = !machine.isControlPlane || machine.server.handed == SimulatedManifest()
-                let isSound = !machine.isDead && !machine.isParked && !machine.hasFullDisk && !machine.isReleased
+                let isSound = !machine.isDead && !machine.isParked && !machine.hasFullDisk
                 return isSound && !(machine.sealed.settings.isEmpty && hasManifest)
             }
         }
@@ -130,8 +120,7 @@ import Turns
 
         /// Whether the operator may have to use the last word, because some control plane is out for good.
         var mayNeedUrgency: Bool {
-            world.controlPlanes.contains { $0.isDead || $0.isReleased || $0.hasFullDisk }
-                || world.machines.contains(where: \.isReleased)
+            world.controlPlanes.contains { $0.isDead || $0.hasFullDisk }
         }
     }
 

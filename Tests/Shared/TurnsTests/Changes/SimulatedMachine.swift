@@ -31,8 +31,6 @@ struct SimulatedGeneration {
     /// By the operator's clock.
     var created = Date.distantPast
     var urgency: Urgency?
-    /// Whether 0.3.0 has published it, so that no control plane gives grants.
-    var isOfOldCLI = false
     /// The settings that were first published while the API took no writes; only the judge knows that.
     var mends: Set<SimulatedSetting>?
 }
@@ -77,8 +75,6 @@ final class SimulatedMachine {
     let name: String
     let group: String
     let isControlPlane: Bool
-    /// Whether its agents are those of a60548ff.
-    var isReleased = false
     /// The tick of each minute at which its timer fires.
     var offset = 0
     var clockError: TimeInterval = 0
@@ -87,7 +83,6 @@ final class SimulatedMachine {
     var hasFullDisk = false
     /// The runs that its downloads take.
     var slowRuns = 0
-    var hasFailingTask = false
     var lacksStore = false
 
     var poweredOffUntil: Date?

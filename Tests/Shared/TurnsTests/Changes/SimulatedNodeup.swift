@@ -12,13 +12,12 @@ struct SimulatedNodeup: GateSite, @unchecked Sendable {
     let machine: SimulatedMachine
 
     private var gate: ChangeGate {
-        var admission = TrialAdmission(
+        let admission = TrialAdmission(
             of: machine.name,
             at: machine.name,
             role: machine.isControlPlane ? .controlPlane : .node,
             turn: world.turn(of: machine)
         )
-        admission.hasGrants = !world.head.isOfOldCLI || machine.isReleased
         return ChangeGate(admission: admission, site: self)
     }
 
@@ -79,15 +78,14 @@ struct SimulatedNodeup: GateSite, @unchecked Sendable {
     }
 
     private func request(_ phase: Trial.Phase, of generation: SimulatedGeneration) -> Trial {
-        let digest = (machine.isReleased ? "released-" : "") + machine.group + generation.settings.digest
+        let digest = machine.group + generation.settings.digest
         var trial = Trial(
             phase,
             of: digest,
-            kubeletSettings: digest,
             generation: generation.number,
             since: world.time(on: machine)
         )
-        if !machine.isReleased { trial.group = machine.group }
+        trial.group = machine.group
         return trial
     }
 
@@ -105,7 +103,6 @@ struct SimulatedNodeup: GateSite, @unchecked Sendable {
         offer.needsTrial = head.settings != present
         offer.additions = Set(head.settings.subtracting(present).map { "\($0)" })
         if head.settings.contains(.costsDrain) != present.contains(.costsDrain) { offer.disruption = .drain }
-        if machine.isReleased { return await releasedVerdict(on: offer, isAttended: isAttended) }
         let position: GateObservation.Position =
             hasPeers ? .controlPlane(machine.group) : machine.isControlPlane ? .onlyControlPlane : .worker
         var seen = GateObservation(of: offer, at: position, bootTime: machine.bootTime)
@@ -122,23 +119,6 @@ struct SimulatedNodeup: GateSite, @unchecked Sendable {
         return try await gate.admit(seen) {
             machine.slowRuns -= 1
             return !offer.needsTrial || !machine.hasFullDisk && machine.slowRuns < 0
-        }
-    }
-
-    /// a60548ff knows no urgency, takes a drain's change at every boot, and without the API only leaves a trial.
-    private func releasedVerdict(on offer: Offer, isAttended: Bool) async -> GateVerdict {
-        guard offer.needsTrial else { return .proceeds(.free) }
-        if offer.disruption == .drain || isAttended {
-            guard machine.isStarting || isAttended else { return .needsOperator }
-            try? await gate.admission.force(offer.request)
-            return .proceeds(.forced)
-        }
-        do {
-            _ = try await gate.admission.ask(for: offer.request)
-            await world.keepWaves()
-            return try await gate.admission.ask(for: offer.request).map(GateVerdict.waits) ?? .proceeds(.granted)
-        } catch {
-            return machine.isOnTrial ? .proceeds(.forced) : .waits(.noAnswer("\(error)"))
         }
     }
 
@@ -198,9 +178,8 @@ struct SimulatedNodeup: GateSite, @unchecked Sendable {
             outcome.fault = wayBack.hadAPI ? .cutOff : nil
             due = wayBack.hadAPI ? 150 : 120
         }
-        if machine.hasFailingTask, machine.isReleased { outcome.tasks = .failed }
         if elapsed >= due { return outcome }
-        guard world.head.number > attempt.head, !machine.lacksStore, !machine.isReleased else { return nil }
+        guard world.head.number > attempt.head, !machine.lacksStore else { return nil }
         outcome.fault = nil
         outcome.isSuperseded = true
         return outcome
@@ -271,7 +250,7 @@ struct SimulatedNodeup: GateSite, @unchecked Sendable {
     }
 
     func publish(_ report: TrialReport) throws {
-        guard hasPeers, !machine.isReleased else { return }
+        guard hasPeers else { return }
         if machine.lacksStore { throw StoreAway() }
         world.reports[machine.group] = report
     }

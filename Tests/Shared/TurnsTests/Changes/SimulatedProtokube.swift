@@ -79,8 +79,7 @@ struct SimulatedProtokube {
     private func judge(_ handed: SimulatedManifest) -> Bool {
         var seen = ReadyPodObservation(readyFor: .seconds(age - SimulatedWorld.startTime))
         seen.isProven = handed == server.working
-        // a60548ff goes by readiness alone.
-        if !seen.isProven, !world.takesWrites(machine), !machine.isReleased { seen.writes = .refused }
+        if !seen.isProven, !world.takesWrites(machine) { seen.writes = .refused }
         seen.hadNoWrites = server.hadNoWrites
         switch ReadyPodStep.next(seen) {
         case .reject where handed == server.declared: reject()
@@ -98,8 +97,6 @@ struct SimulatedProtokube {
     }
 
     private func takeTurn(_ turn: ControlPlaneTurn) async throws -> Bool {
-        // a60548ff asks only its own server.
-        if machine.isReleased, !world.takesWrites(machine) { return false }
         do {
             let obstacle = try await turn.take(
                 for: .apiServer,

@@ -6,7 +6,7 @@ import Turns
 extension SimulatedWorld {
     /// Before a control plane begins a trial, or restarts its API server.
     func judgeDisturbance(of machine: SimulatedMachine, isUrgent: Bool) {
-        guard machine.isControlPlane, !machine.isReleased, takesWrites(machine), !machine.isOnTrial else { return }
+        guard machine.isControlPlane, takesWrites(machine), !machine.isOnTrial else { return }
         let others = controlPlanes.filter { $0 !== machine && !$0.isParked }
         guard isUrgent else {
             // One that takes no writes is restarted without its turn, which no server would write.
@@ -25,7 +25,7 @@ extension SimulatedWorld {
 
     /// Before a machine takes other settings without having been granted a turn or a place.
     func judgeJump(of machine: SimulatedMachine) {
-        guard !machine.isReleased, !machine.isOnTrial, head.urgency == nil,
+        guard !machine.isOnTrial, head.urgency == nil,
             controlPlanes.count > 1 || !machine.isControlPlane
         else { return }
         let isDrain = head.settings.contains(.costsDrain) != machine.sealed.settings.contains(.costsDrain)

@@ -110,7 +110,7 @@ final class SimulatedWorld: @unchecked Sendable {
     /// The control planes take turns at it, each by its own clock.
     func keepWaves() async {
         let keepers = controlPlanes.filter { isReady($0) }
-        guard !keepers.isEmpty, !head.isOfOldCLI else { return }
+        guard !keepers.isEmpty else { return }
         let machine = keepers[ticks % keepers.count]
         let turn = turn(of: machine)
         let keeper = machine.keeper ?? WaveKeeper(turn: turn) { Set($0) }
@@ -126,7 +126,6 @@ final class SimulatedWorld: @unchecked Sendable {
         next.number += 1
         next.created = now + operatorsClockError
         next.urgency = nil
-        next.isOfOldCLI = false
         edit(&next)
         let added = next.settings.subtracting(head.settings)
         next.mends =

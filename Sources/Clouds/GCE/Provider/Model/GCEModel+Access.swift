@@ -66,7 +66,7 @@ extension GCEModel {
     /// It lists and admits machines, attaches etcd's disks and no others, reads the keys, and changes the cluster's DNS zone.
     private var controlPlaneBindings: [Resource] {
         let permissions = [
-            "disks.list", "disks.use", "instances.attachDisk", "instances.getGuestAttributes", "instances.list",
+            "disks.list", "disks.use", "instances.attachDisk", "instances.list",
             "regions.get", "zoneOperations.get",
         ]
         let role = CustomRole.declared(

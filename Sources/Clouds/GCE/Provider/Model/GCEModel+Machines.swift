@@ -124,11 +124,7 @@ extension GCEModel {
             spec.cloudSettings.usesStartupScript ? "startup-script" : "user-data": launch.unknown.contains(.userData)
                 ? .pending : .file(userData),
         ]
-        if group.spec.role.role == .node {
-            // Control planes of earlier releases know no other proof.
-            metadata["enable-guest-attributes"] = .text("TRUE")
-            metadata["kube-env"] = .text(autoscalerHints(of: group))
-        }
+        if group.spec.role.role == .node { metadata["kube-env"] = .text(autoscalerHints(of: group)) }
         // Ubuntu has a group admin, so its guest agent cannot create a user of that name.
         let user = images[group.spec.image ?? ""]?.path.contains("ubuntu") == true ? "ubuntu" : "admin"
         let users = user == "admin" && cluster.cluster.hasKopsConventions ? [user, "ubuntu"] : [user]
