@@ -146,11 +146,11 @@ let staticEntryPoint =
 /// What tests need to run commands.
 let commands: [Target.Dependency] =
     [
-        "Addons", "Assets", "Catalogue", "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "ClusterOperations",
+        "Addons", "Assets", "Catalogue", "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "Specs", "Keys", "Etcd", "Machines", "Rollout", "Validation", "Update", "Site",
         "ClusterState", "Convergence", "Core", "Discovery", "EtcdManager", "EtcdRecords", "Eviction", "HTTP",
         "HostFiles",
         "KopsLite", "KopsTakeover", "KubeAPI", "Monitoring", "NodeAPI", "NodeBuilders", "NodeOS", "NodeTasks", "Nodeup",
-        "ObjectStores", "Operations", "PKI", "Platform", "Processes", "Protokube", "SpecTasks", "StateStore", "Toolbox",
+        "ObjectStores", "PKI", "Platform", "Processes", "Protokube", "SpecTasks", "StateStore", "Toolbox",
         "Turns", argumentParser, subprocess, system,
     ] + machines + providers
 
@@ -279,27 +279,44 @@ let operatorTargets: [Target] = [
         ]
     ),
     library(
-        "Operator/ClusterOperations",
-        [
-            "Addons", "Assets", "CLinux", "Catalogue", "CloudClients", "CloudObjects", "Clouds", "ClusterAPI",
-            "ClusterState", "Convergence",
-            "Core", "EtcdRecords", "Eviction", "HTTP", "HostFiles", "KubeAPI", "NodeAPI", "NodeBuilders",
-            "NodeProtocols",
-            "ObjectStores", "PKI", "Platform", "Processes", "SpecTasks", "StateStore", "Turns", system,
-        ],
-        resources: [
-            .embedInCode("Machines/UserData/user-data.sh"), .embedInCode("Machines/UserData/install-nodeup.sh"),
-            .embedInCode("Machines/UserData/launch.sh"), .embedInCode("Machines/UserData/read-nodeup.py"),
-            .embedInCode("Enroll/join.sh"), .embedInCode("Enroll/cloud-config.yaml"),
-            .embedInCode("Enroll/meta-data.yaml"), .embedInCode("Validate/Traffic/probe.sh"),
-            .embedInCode("Serving/nginx.conf"), .embedInCode("Serving/kopslite-store.service"),
-            .embedInCode("Serving/kopslite-gateway.service"), .embedInCode("Serving/kopslite-gateway.socket"),
-        ]
+        "Operator/Specs",
+        ["Addons", "Assets", "CLinux", "Catalogue", "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "ClusterState", "Convergence", "Core", "Discovery", "EtcdRecords", "Eviction", "HTTP", "HostFiles", "KubeAPI", "NodeAPI", "NodeBuilders", "NodeProtocols", "ObjectStores", "PKI", "Platform", "Processes", "SpecTasks", "StateStore", "Turns", crypto, cryptoExtras, system]
+    ),
+    library(
+        "Operator/Keys",
+        ["Addons", "Assets", "CLinux", "Catalogue", "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "ClusterState", "Convergence", "Core", "Discovery", "EtcdRecords", "Eviction", "HTTP", "HostFiles", "KubeAPI", "NodeAPI", "NodeBuilders", "NodeProtocols", "ObjectStores", "PKI", "Platform", "Processes", "SpecTasks", "StateStore", "Turns", crypto, cryptoExtras, system]
+    ),
+    library(
+        "Operator/Etcd",
+        ["Addons", "Assets", "CLinux", "Catalogue", "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "ClusterState", "Convergence", "Core", "Discovery", "EtcdRecords", "Eviction", "HTTP", "HostFiles", "KubeAPI", "NodeAPI", "NodeBuilders", "NodeProtocols", "ObjectStores", "PKI", "Platform", "Processes", "SpecTasks", "StateStore", "Turns", crypto, cryptoExtras, system]
+    ),
+    library(
+        "Operator/Machines",
+        ["Addons", "Assets", "CLinux", "Catalogue", "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "ClusterState", "Convergence", "Core", "Discovery", "Etcd", "EtcdRecords", "Eviction", "HTTP", "HostFiles", "Keys", "KubeAPI", "NodeAPI", "NodeBuilders", "NodeProtocols", "ObjectStores", "PKI", "Platform", "Processes", "SpecTasks", "Specs", "StateStore", "Turns", crypto, cryptoExtras, system],
+        resources: ["UserData/user-data.sh", "UserData/install-nodeup.sh", "UserData/launch.sh", "UserData/read-nodeup.py"].map { .embedInCode($0) }
+    ),
+    library(
+        "Operator/Rollout",
+        ["Addons", "Assets", "CLinux", "Catalogue", "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "ClusterState", "Convergence", "Core", "Discovery", "Etcd", "EtcdRecords", "Eviction", "HTTP", "HostFiles", "Keys", "KubeAPI", "Machines", "NodeAPI", "NodeBuilders", "NodeProtocols", "ObjectStores", "PKI", "Platform", "Processes", "SpecTasks", "Specs", "StateStore", "Turns", crypto, cryptoExtras, system]
+    ),
+    library(
+        "Operator/Validation",
+        ["Addons", "Assets", "CLinux", "Catalogue", "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "ClusterState", "Convergence", "Core", "Discovery", "Etcd", "EtcdRecords", "Eviction", "HTTP", "HostFiles", "Keys", "KubeAPI", "Machines", "NodeAPI", "NodeBuilders", "NodeProtocols", "ObjectStores", "PKI", "Platform", "Processes", "SpecTasks", "Specs", "StateStore", "Turns", crypto, cryptoExtras, system],
+        resources: ["Traffic/probe.sh"].map { .embedInCode($0) }
+    ),
+    library(
+        "Operator/Update",
+        ["Addons", "Assets", "CLinux", "Catalogue", "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "ClusterState", "Convergence", "Core", "Discovery", "Etcd", "EtcdRecords", "Eviction", "HTTP", "HostFiles", "Keys", "KubeAPI", "Machines", "NodeAPI", "NodeBuilders", "NodeProtocols", "ObjectStores", "PKI", "Platform", "Processes", "Rollout", "SpecTasks", "Specs", "StateStore", "Turns", "Validation", crypto, cryptoExtras, system]
+    ),
+    library(
+        "Operator/Site",
+        ["Addons", "Assets", "CLinux", "Catalogue", "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "ClusterState", "Convergence", "Core", "Discovery", "Etcd", "EtcdRecords", "Eviction", "HTTP", "HostFiles", "Keys", "KubeAPI", "Machines", "NodeAPI", "NodeBuilders", "NodeProtocols", "ObjectStores", "PKI", "Platform", "Processes", "Rollout", "SpecTasks", "Specs", "StateStore", "Turns", "Update", "Validation", crypto, cryptoExtras, system],
+        resources: ["Enroll/join.sh", "Enroll/cloud-config.yaml", "Enroll/meta-data.yaml", "Serving/nginx.conf", "Serving/kopslite-store.service", "Serving/kopslite-gateway.service", "Serving/kopslite-gateway.socket"].map { .embedInCode($0) }
     ),
     library(
         "Operator/KopsTakeover",
         [
-            "Addons", "Assets", "Catalogue", "CloudObjects", "Clouds", "ClusterAPI", "ClusterOperations",
+            "Addons", "Assets", "Catalogue", "CloudObjects", "Clouds", "ClusterAPI", "Specs", "Keys", "Etcd", "Machines", "Rollout", "Validation", "Update", "Site",
             "ClusterState", "Convergence", "Core", "EtcdRecords", "HTTP", "KubeAPI", "NodeBuilders", "ObjectStores",
             "PKI", "Processes", "StateStore", system,
         ],
@@ -309,7 +326,7 @@ let operatorTargets: [Target] = [
         "Operator/Toolbox",
         [
             "Addons", "Assets", "Catalogue", "CloudClients", "CloudObjects", "Clouds", "ClusterAPI",
-            "ClusterOperations", "ClusterState", "Convergence", "Core", "EtcdRecords", "HTTP", "Monitoring",
+            "Specs", "Keys", "Etcd", "Machines", "Rollout", "Validation", "Update", "Site", "ClusterState", "Convergence", "Core", "EtcdRecords", "HTTP", "Monitoring",
             "NodeBuilders", "ObjectStores", "Processes", "StateStore", system,
         ],
         resources: [.embedInCode("Alerts/alerts.yaml"), .embedInCode("Template/functions.tpl")]
@@ -317,20 +334,11 @@ let operatorTargets: [Target] = [
     program(
         "KopsLite",
         [
-            "CCommit", "CloudObjects", "Clouds", "ClusterAPI", "ClusterOperations", "ClusterState", "Core",
+            "CCommit", "CloudObjects", "Clouds", "ClusterAPI", "Specs", "Keys", "Etcd", "Machines", "Rollout", "Validation", "Update", "Site", "ClusterState", "Core",
             "EtcdRecords", "KopsTakeover", "KubeAPI", "NodeAPI", "ObjectStores", "PKI", "StateStore", "Toolbox",
             argumentParser, subprocess, system, yams,
         ] + providers,
         resources: ["bash", "fish", "zsh"].map { .embedInCode("Completion/kopslite.\($0)") }
-    ),
-]
-
-/// These offer other modules under released names.
-let libraryTargets: [Target] = [
-    library("Libraries/AddonManager", ["Addons", "KubeAPI"]),
-    library(
-        "Libraries/Operations",
-        ["Clouds", "ClusterAPI", "ClusterOperations", "ClusterState", "Core", "StateStore"] + providers
     ),
 ]
 
@@ -353,7 +361,7 @@ let testTargets: [Target] = [
         commands + ["NodeTesting", "TestSupport", "TurnTesting"],
         path: "Tests/Harness/CommandTesting"
     ),
-    tests("Operator/ClusterAPI", ["Core", "NodeAPI", "Operations"], resources: [.copy("Golden")]),
+    tests("Operator/ClusterAPI", commands + ["CommandTesting"], resources: [.copy("Golden")]),
     tests("Shared/HTTP", ["ClusterAPI", "Core", "NodeOS", "PKI", subprocess, system]),
     tests("Shared/PKI", [subprocess, system]),
     tests("Shared/StateStore", ["ClusterAPI", "Core", "ObjectStores", subprocess, system]),
@@ -420,15 +428,12 @@ let package = Package(
         .executable(name: "kopslite", targets: ["KopsLite"]),
         .executable(name: "nodeup", targets: ["Nodeup"]),
         .executable(name: "protokube", targets: ["Protokube"]),
-        // The users of a library may import every module that it has ever brought along.
-        .library(name: "StateStore", targets: ["StateStore", "ClusterAPI"]),
+        .library(name: "Addons", targets: ["Addons"]),
         .library(name: "Convergence", targets: ["Convergence"]),
-        .library(name: "NodeTasks", targets: ["NodeTasks", "ClusterAPI", "NodeOS"]),
-        .library(name: "EtcdManager", targets: ["EtcdManager", "ClusterAPI"]),
-        .library(name: "Discovery", targets: ["Discovery", "ClusterAPI", "NodeOS"]),
-        .library(name: "Addons", targets: ["Addons", "ClusterAPI", "NodeOS"]),
-        .library(name: "AddonManager", targets: ["AddonManager", "ClusterAPI", "NodeOS"]),
-        .library(name: "Operations", targets: ["Operations", "EtcdManager", "Monitoring", "NodeOS"]),
+        .library(name: "Discovery", targets: ["Discovery"]),
+        .library(name: "EtcdManager", targets: ["EtcdManager"]),
+        .library(name: "NodeTasks", targets: ["NodeTasks"]),
+        .library(name: "StateStore", targets: ["StateStore"]),
     ],
     dependencies: [
         dependency("https://github.com/apple/swift-argument-parser", from: "1.8.2"),
@@ -443,7 +448,7 @@ let package = Package(
         dependency("https://github.com/swiftlang/swift-subprocess", from: "1.0.2", traits: []),
     ],
     targets: [
-        headerTargets, sharedTargets, machineTargets, operatorTargets, cloudTargets, libraryTargets, testTargets,
+        headerTargets, sharedTargets, machineTargets, operatorTargets, cloudTargets, testTargets,
         staticEntryPoint,
     ].flatMap(\.self),
     swiftLanguageModes: [.v6]

@@ -10,7 +10,7 @@ import Testing
 @testable import Nodeup
 
 /// What a machine makes of its programs' answers.
-@Suite struct PreflightTests {
+@Suite struct SettingsCheckTests {
     private let former = Fixture.inputs("nodes-1", "10.0.0.20")
     private let node: FakeNode = {
         var machine = FakeMachine()
@@ -24,8 +24,8 @@ import Testing
         return inputs
     }
 
-    private var kubelet: Preflight {
-        Preflight(node: node) { $0.arguments.contains("--misspelt=1") ? "unknown flag: --misspelt" : nil }
+    private var kubelet: SettingsCheck {
+        SettingsCheck(node: node) { $0.arguments.contains("--misspelt=1") ? "unknown flag: --misspelt" : nil }
     }
 
     @Test func aRefusalHasTheProgramsWordsAndTheOverride() async throws {
@@ -39,16 +39,16 @@ import Testing
     }
 
     @Test func itCountsOnlyIfThePresentSettingsPass() async throws {
-        #expect(try await Preflight(node: node) { _ in "invalid" }.run(with("v"), after: former).refusal == nil)
+        #expect(try await SettingsCheck(node: node) { _ in "invalid" }.run(with("v"), after: former).refusal == nil)
     }
 
     @Test func aProgramThatCannotBeAskedIsTried() async throws {
-        let broken = Preflight(node: node) { _ in throw Failure(.transient, code: "no-memory", "none") }
+        let broken = SettingsCheck(node: node) { _ in throw Failure(.transient, code: "no-memory", "none") }
         #expect(try await broken.run(with("misspelt"), after: former).refusal == nil)
     }
 
     @Test func nobodyIsAskedTwiceOrWithoutAChange() async throws {
-        let unasked = Preflight(node: node) { _ in
+        let unasked = SettingsCheck(node: node) { _ in
             Issue.record("it has been asked")
             return nil
         }

@@ -49,7 +49,7 @@ package enum UnsupportedImage {
         beside found: CloudInventory
     ) throws {
         let existing = found.groups + found.machines.map(\.instanceGroup)
-        let size = cluster.facts.launching == .byGroups ? group.spec.maxSize : group.spec.minSize
+        let size = cluster.launching.capacity(of: group.spec)
         guard cluster.rules.has(.machineTypes), cluster.takeover == nil, size != 0,
             !existing.contains(group.metadata.name), !isAccepted(by: group),
             let reason = warning(about: name, of: group)

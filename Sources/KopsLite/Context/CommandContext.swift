@@ -25,14 +25,8 @@ struct CommandContext: Sendable {
     /// The command's `--full`; `nil` if it has no such option.
     var showsFullPlans: Bool?
 
+    var ownCluster: OwnCluster? { OwnCluster(reading: readFile) }
     var plans: PlanPrinter { PlanPrinter(console: console, isFull: showsFullPlans) }
-
-    /// The context for a step of a command whose own suggestions would mislead; warnings still reach standard error.
-    var withoutOutput: CommandContext {
-        var quiet = self
-        quiet.console.rawOutput = { _ in }
-        return quiet
-    }
 
     var channels: ChannelReader {
         ChannelReader(in: world, readFile: readFile) { text, file in
@@ -46,25 +40,16 @@ struct CommandContext: Sendable {
         in repository: ClusterRepository,
         isShared choice: Bool? = nil
     ) async throws {
-        guard let cluster = declaration.cluster else { return }
-        let name = declaration.clusterName
-        if choice == true { try KeyringMove(of: name, in: repository).refuseNamedFile() }
-        let vault = repository.sharedKeyrings
-        let isDefault = vault != nil && [nil, cluster.spec.cloudProvider].contains(vault?.cloud)
-        let advice = try await repository.beginKeyring(of: name, now: world.now, isShared: choice ?? isDefault)
-        guard !advice.isEmpty else { return }
-        for line in advice + [""] { console.line(line) }
-        if let exposure = await repository.keyringExposure(of: cluster, declaration.groups) {
-            console.note("warning: \(exposure)")
-        }
+        try await KeyringCreation.begin(for: declaration, in: repository, isShared: choice, now: world.now, line: console.line, note: console.note)
     }
 
-    /// Adds to the spec what it leaves to be found; for kops, DNS of the type `Public` is never a mere default.
-    func declareFoundSettings(in request: inout UpdateRequest, asksForDNS: Bool = false) async throws {
-        let warnings = try await AccountReview(of: request, in: world).explaining {
-            try await request.declareFoundSettings(in: world, requiringDNS: asksForDNS || dialect == .kops)
+    /// A request with what its spec leaves to be found; for kops, DNS of the type `Public` is never a mere default.
+    func withFoundSettings(_ request: UpdateRequest, asksForDNS: Bool = false) async throws -> UpdateRequest {
+        let found = try await AccountReview(of: request, in: world).explaining {
+            try await FoundSettings(for: request, in: world).declared(requiringDNS: asksForDNS || dialect == .kops)
         }
-        for line in warnings { console.note("warning: \(line)") }
+        for line in found.warnings { console.note("warning: \(line)") }
+        return found.request
     }
 
     /// Plans with a review of the account, which is printed, or else is part of the error.
@@ -103,12 +88,11 @@ struct CommandContext: Sendable {
     /// Shows the plan of an update, or applies it if it is confirmed.
     @discardableResult
     func update(_ request: UpdateRequest, isConfirmed: Bool) async throws -> UpdatePlan {
-        var request = request
-        request.isPreview = !isConfirmed
-        let update = try ClusterUpdate(request, in: world)
-        let plan = try await reviewed(request, changes: \.self) { try await update.plan() }
-        await shareKeyringIfDue(of: request.cluster.name, in: update.repository, isConfirmed: isConfirmed)
-        try await UpdateReport(update: update, printer: plans).run(plan, isConfirmed: isConfirmed)
+        let request = request.with { $0.isPreview = !isConfirmed }
+        let planner = try UpdatePlanner(request, in: world)
+        let plan = try await reviewed(request, changes: \.self, planning: planner.plan)
+        await shareKeyringIfDue(of: request.cluster.name, in: request.repository, isConfirmed: isConfirmed)
+        try await UpdateReport(plan: plan, printer: plans).run(isConfirmed: isConfirmed)
         return plan
     }
 }

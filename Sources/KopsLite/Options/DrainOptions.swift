@@ -58,7 +58,7 @@ struct DrainOptions: ParsableArguments {
     func awaitSuccessor(in name: String, in repository: ClusterRepository, _ context: CommandContext) async throws {
         guard !cloudonly, validateCount > 0 else { return }
         let cluster = try await ClusterResolver(in: repository).resolvedToInspect(name)
-        guard cluster.facts.launching == .byGroups else { return }
+        guard cluster.launching.launchesSuccessors else { return }
         let report = try await ValidationReport.validating(
             cluster,
             in: repository,

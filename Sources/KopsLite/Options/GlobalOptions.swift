@@ -62,7 +62,7 @@ struct StateOption: ParsableArguments {
     /// The store's URL as the operator has written it.
     func url(in context: CommandContext) throws -> String {
         let named: String? = try state ?? context.world.environment["KOPS_STATE_STORE"] ?? configured(in: context)
-        let given = named ?? OwnCluster.store(in: context) ?? ""
+        let given = named ?? context.ownCluster?.store ?? ""
         var url = given
         while url.hasSuffix("/"), !url.hasSuffix("//") { url.removeLast() }
         guard !url.isEmpty else {
@@ -102,7 +102,7 @@ struct NameOption: ParsableArguments {
             throw CommandFailure("two clusters given, \(argument) and --name \(name)", remedy: "name one")
         }
         let found = argument ?? name ?? context.world.environment["KOPS_CLUSTER_NAME"] ?? ""
-        if found.isEmpty, let own = OwnCluster.impliedName(in: context) { return own }
+        if found.isEmpty, let own = impliedName(in: context) { return own }
         if found.isEmpty, context.usesKubectlContext,
             let current = KubectlConfiguration(environment: context.world.environment)?.currentContext,
             DNSName.isClusterName(current)
@@ -117,6 +117,16 @@ struct NameOption: ParsableArguments {
             throw CommandFailure(ClusterCheck.badName(found, at: SpecPath()).description)
         }
         return found
+    }
+
+    /// The name for a command that is given neither a cluster nor a store; a cluster is only made or deleted by its name.
+    private func impliedName(in context: CommandContext) -> String? {
+        guard context.world.environment["KOPS_STATE_STORE"] == nil,
+            !context.arguments.contains(where: { $0.hasPrefix("--state") || $0.hasPrefix("--config") }),
+            let name = context.ownCluster?.name, let path = try? Invocation(context.arguments, in: context.dialect).path,
+            !["create", "delete", "adopt"].contains(where: { path == [$0, "cluster"] })
+        else { return nil }
+        return name
     }
 }
 
@@ -155,8 +165,8 @@ struct DigestOption: ParsableArguments {
     )
     var expectDigests: String?
 
-    func apply(to request: inout UpdateRequest) {
-        (request.acceptsNewDigests, request.expectedDigests) = (acceptNewDigests, expectDigests)
+    func apply(to options: inout UpdateOptions) {
+        (options.acceptsNewDigests, options.expectedDigests) = (acceptNewDigests, expectDigests)
     }
 }
 
@@ -166,8 +176,8 @@ struct RollbackOption: ParsableArguments {
     @Flag(help: "Publish an older minor release of Kubernetes than the control plane has run.")
     var allowDowngrade = false
 
-    func apply(to request: inout UpdateRequest) {
-        (request.acceptsRollback, request.allowsDowngrade) = (acceptRollback, allowDowngrade)
+    func apply(to options: inout UpdateOptions) {
+        (options.acceptsRollback, options.allowsDowngrade) = (acceptRollback, allowDowngrade)
     }
 }
 
@@ -179,16 +189,16 @@ struct UrgencyOption: ParsableArguments {
     var urgent = false
 }
 
-struct PreflightOptions: ParsableArguments {
-    @Flag(help: "Let machines take this generation without asking its programs about their settings first.")
-    var skipPreflight = false
+struct SettingsCheckOptions: ParsableArguments {
+    @Flag(name: .customLong("skip-preflight"), help: "Let machines take this generation without asking its programs about their settings first.")
+    var skipsCheck = false
 
     @Flag(help: "Change the minor release of Kubernetes even if the spec has settings that it is known to refuse.")
     var allowRemovedSettings = false
 
-    func apply(to request: inout UpdateRequest) {
-        request.skipsPreflight = skipPreflight
-        request.allowsRemovedSettings = allowRemovedSettings
+    func apply(to options: inout UpdateOptions) {
+        options.skipsSettingsCheck = skipsCheck
+        options.allowsRemovedSettings = allowRemovedSettings
     }
 }
 

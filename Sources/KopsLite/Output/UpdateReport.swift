@@ -7,85 +7,81 @@ import ClusterState
 
 /// Runs an update and prints its progress as kops does.
 struct UpdateReport {
-    let update: ClusterUpdate
+    let plan: UpdatePlan
     let printer: PlanPrinter
 
     private var console: Console { printer.console }
+    private var cluster: ResolvedCluster { plan.request.cluster }
+    private var options: UpdateOptions { plan.request.options }
 
     /// Prints the changes, and what they cost the machines if that is more than a reload.
-    private func show(_ plan: UpdatePlan) async throws {
+    private func show() async throws {
         console.line(printer.text(of: plan))
         console.line()
-        let rollout = try await update.rollout(after: plan)
+        let rollout = try await plan.cost()
         for line in rollout.warnings { console.note("warning: \(line)") }
         if rollout.groups.contains(where: { $0.cost >= .restart }) {
             console.line("What it costs the machines:")
             for step in rollout.steps { console.line("  \(step)") }
             console.line()
         }
-        printer.summarize(plan, rollout, of: update.cluster)
+        printer.summarize(plan, rollout, of: cluster)
     }
 
     /// An update that works through a pipe must not fail on a terminal, only because its cost cannot be shown.
-    private func showBeforeApplying(_ plan: UpdatePlan) async throws {
+    private func showBeforeApplying() async throws {
         do {
-            try await show(plan)
+            try await show()
         } catch let error where !(error is CancellationError) {
             let reason = CommandFailure.lines(of: error).joined(separator: "; ")
             console.note("warning: the cost to the machines is not known: \(reason)")
-            printer.summarize(plan, nil, of: update.cluster)
+            printer.summarize(plan, nil, of: cluster)
         }
     }
 
     private func printAcceptance() {
-        guard update.request.acceptsRollback, !update.request.isRecovery else { return }
+        guard options.acceptsRollback, !plan.request.isRecovery else { return }
         console.note("The store is accepted as it is: validate no longer warns of what it has lost until now.")
     }
 
     /// Shows the changes, or applies them if confirmed.
-    func run(_ plan: UpdatePlan, isConfirmed: Bool) async throws {
-        for line in try await StoreAudit(of: update.cluster, in: update.repository).weaknesses() {
-            console.note("warning: \(line)")
-        }
-        for warning in update.specWarnings { console.note("warning: \(warning)") }
-        for line in await update.warnings(about: plan) { console.note("warning: \(line)") }
+    func run(isConfirmed: Bool) async throws {
+        for line in try await UpdateWarnings(about: plan).all() { console.note("warning: \(line)") }
         // Scripts compare the output of an empty plan as a whole.
         if let location = plan.location { plan.isEmpty ? console.note("\(location)") : console.line("\(location)\n") }
         guard !plan.isEmpty else {
             if isConfirmed {
-                try await update.confirmStore()
-                if let warning = await update.keepRecoveryCopy(after: plan) { console.note("warning: \(warning)") }
+                try await UpdateApplier(of: plan) { console.note($0) }.confirm()
                 printAcceptance()
             }
             console.line(plan.text)
             // Even without changes, machines may need an operator to apply the last ones.
-            let progress = await FollowProgress(of: update.cluster, asIn: plan)
+            let progress = await FollowProgress(of: cluster, asIn: plan)
             for row in progress.outdated { console.note("warning: \(row.machine) \(progress.explanation(of: row))") }
             return
         }
         guard isConfirmed else {
             for line in plan.acceptedDigests { console.note("warning: \(line)") }
-            try await show(plan)
+            try await show()
             // A recovery names its own options.
-            if !update.request.isRecovery { console.line("Must specify --yes to apply changes") }
+            if !plan.request.isRecovery { console.line("Must specify --yes to apply changes") }
             return
         }
-        if console.isTerminal { try await showBeforeApplying(plan) }
-        let console = console
-        let head = try await update.apply(plan) { console.line($0) }
+        if console.isTerminal { try await showBeforeApplying() }
+        let head = try await UpdateApplier(of: plan) { console.line($0) }.apply()
         printAcceptance()
-        let name = update.cluster.name
+        let name = cluster.name
         console.line()
-        let progress = try await FollowProgress(of: update.cluster, head: head, in: update.repository)
+        let progress = try await FollowProgress(of: cluster, head: head, in: plan.request.repository)
         for line in progress.outlook { console.line(line) }
         guard plan.removal.spared.isEmpty else {
             return console.line("Cluster changes have been published, but the cloud was left as it is.")
         }
-        if let target = update.request.cloudTarget {
+        if let target = options.cloudTarget {
             return console.line("Cluster changes have been published; now apply the template with \(target.name).")
         }
-        let isEnrolled = update.cluster.facts.launching == .byEnrollment
-        guard !update.request.leavesMachines || isEnrolled else {
+        let isEnrolled = !cluster.launching.providesMachines
+        guard !options.leavesMachines || isEnrolled else {
             console.line("Cluster changes have been published, but no machines were created.")
             console.line()
             console.line("Each machine needs:")
@@ -98,11 +94,11 @@ struct UpdateReport {
             return
         }
         console.line("Cluster changes have been \(isEnrolled ? "published" : "applied to the cloud").")
-        guard !update.cluster.isParked else { return }
+        guard !cluster.isParked else { return }
         console.line()
         console.line("Suggestions:")
-        for group in update.cluster.incompleteGroups {
-            console.line(" * add a machine: \(Enrollment.command(for: group, of: name))")
+        for group in cluster.incompleteGroups {
+            console.line(" * add a machine: \(EnrollmentLauncher.command(for: group, of: name))")
         }
         console.line(" * watch the machines: kopslite watch cluster \(name)")
         console.line(" * validate cluster: kopslite validate cluster \(name) --wait 10m")

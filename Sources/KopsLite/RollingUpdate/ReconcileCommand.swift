@@ -35,7 +35,7 @@ struct ReconcileClusterCommand: ContextCommand {
     )
     var cloudonly = false
     @OptionGroup var rollback: RollbackOption
-    @OptionGroup var preflight: PreflightOptions
+    @OptionGroup var settingsCheck: SettingsCheckOptions
     @OptionGroup var digests: DigestOption
 
     func validate() throws { try approval.check(isConfirmed: yes) }
@@ -44,19 +44,17 @@ struct ReconcileClusterCommand: ContextCommand {
         let context = try api.applied(to: context)
         let repository = try state.repository(in: context)
         let name = try nameOption.resolve(clusterName, in: context)
-        var request = UpdateRequest(
-            repository: repository,
-            cluster: try await ClusterResolver(in: repository).resolvedToUpdate(name)
-        )
-        request.expectedPlan = approval.expectPlan
-        request.isPreview = !yes
-        request.reliesOnTerminationHandler = context.dialect == .kops
+        var update = UpdateOptions()
+        update.expectedPlan = approval.expectPlan
+        update.isPreview = !yes
+        update.reliesOnTerminationHandler = context.dialect == .kops
+        rollback.apply(to: &update)
+        settingsCheck.apply(to: &update)
+        digests.apply(to: &update)
         var options = rollout.options
         options.isCloudOnly = cloudonly
-        rollback.apply(to: &request)
-        preflight.apply(to: &request)
-        digests.apply(to: &request)
-        try await context.declareFoundSettings(in: &request)
+        let cluster = try await ClusterResolver(in: repository).resolvedToUpdate(name)
+        let request = try await context.withFoundSettings(UpdateRequest(repository: repository, cluster: cluster, options: update))
         let reconciliation = try await context.reviewed(request, changes: \Reconciliation.changes) {
             try await Reconciliation(request, options: options, in: context.world)
         }

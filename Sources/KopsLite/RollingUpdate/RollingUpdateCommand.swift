@@ -82,6 +82,7 @@ struct RollingUpdateClusterCommand: ContextCommand {
             return console.line("No rolling-update required.")
         }
         let plan = try await update.plan()
+        try plan.outdatedAgents.refuse()
         let short = plan.groups.filter { $0.machines.count < $0.spec.spec.minSize ?? 0 }
         if !short.isEmpty { try await update.refuseOtherAccount() }
         console.output(plan.table)

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-
-// These were parts of this module, whose users still get them.
+// This module implements what those describe.
 @_exported public import NodeProtocols
 @_exported public import Processes

@@ -107,16 +107,18 @@ struct Fallback: Codable, Sendable {
                 "the settings of generation \(generation) fail too, so nodeup has stopped trying: \($0.message)"
             }
             ?? "the machine has gone back to the settings of generation \(generation)"
-        let retry = MachineAdvice(for: boot.clusterName, config.facts).running("nodeup apply", on: boot.instance)
+        let advice = MachineAdvice(for: boot.clusterName, config.facts)
+        let retry = advice.running("nodeup apply", on: boot.instance)
         let agents =
             rollback.changesAgents == true
             ? "if the new agents are the cause, update the cluster with a release that works; otherwise " : ""
-        return Failure(
+        var failure = Failure(
             .permanent,
             code: rollback.cause.code,
             "with generation \(rollback.generation), \(rollback.cause.message); \(outcome)",
-            hint:
-                "\(agents)correct the spec, or run kopslite revert \(generation) --name \(boot.clusterName) --yes; to try again: \(retry)"
+            hint: "\(agents)correct the spec, or run \(advice.reverting(to: generation)); to try again: \(retry)"
         )
+        failure.revertTo = generation
+        return failure
     }
 }

@@ -124,7 +124,7 @@ struct GenerationAdmission {
                     }
                 }
             }
-            guard !watch.hasNewer, let refusal = try await preflight() else { return nil }
+            guard !watch.hasNewer, let refusal = try await checkSettings() else { return nil }
             throw refusal
         } catch let failure as Failure {
             return Outcome(verdict: .unprepared, inputs: former, obstacle: failure, isFault: true)
@@ -132,11 +132,11 @@ struct GenerationAdmission {
     }
 
     /// Why a program refuses the generation's settings; `nil` if none does.
-    private func preflight() async throws -> Failure? {
-        do { try await Preflight.importImages(of: fresh, after: former, on: run.node) } catch let failure as Failure {
+    private func checkSettings() async throws -> Failure? {
+        do { try await SettingsCheck.importImages(of: fresh, after: former, on: run.node) } catch let failure as Failure {
             Console.error("nodeup: warning: \(failure.chain)")
         }
-        let outcome = try await Preflight(of: fresh, after: former, on: run.node, forgets: isAttended).run(
+        let outcome = try await SettingsCheck(of: fresh, after: former, on: run.node, forgets: isAttended).run(
             fresh,
             after: former
         )

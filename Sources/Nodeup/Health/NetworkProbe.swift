@@ -38,7 +38,7 @@ struct NetworkProbe {
     private func addressSymptoms() async -> [Symptom] {
         let boot = context.inputs.boot
         guard IPv4Address(boot.address) != nil, await !node.hasAddress(boot.address) else { return [] }
-        let isEnrolled = context.inputs.config.facts.launching == .byEnrollment
+        let isEnrolled = !context.inputs.config.facts.launching.providesMachines
         let successor =
             isEnrolled ? "reset the host and enroll it again" : "run kopslite update cluster \(boot.clusterName) --yes"
         let failure = Failure(

@@ -93,10 +93,10 @@ actor StatusReporter: ConvergeObserver {
         status.isPackaged = program?.isPackaged == true ? true : nil
     }
 
-    func note(_ preflight: Preflight.Outcome, of generation: Int) {
-        status.refusedGeneration = preflight.refusal == nil ? nil : generation
-        let earlier = (status.finishRefusals ?? [:]).filter { preflight.unasked.contains($0.key) }
-        let refusals = preflight.finishRefusals.merging(earlier) { new, _ in new }
+    func note(_ check: SettingsCheck.Outcome, of generation: Int) {
+        status.refusedGeneration = check.refusal == nil ? nil : generation
+        let earlier = (status.finishRefusals ?? [:]).filter { check.unasked.contains($0.key) }
+        let refusals = check.finishRefusals.merging(earlier) { new, _ in new }
         status.finishRefusals = refusals.isEmpty ? nil : refusals
     }
 
@@ -251,12 +251,5 @@ actor StatusReporter: ConvergeObserver {
     static func newest(on node: any NodeReader) async -> AgentStatus? {
         let files = [try? await node.read(journal), try? await node.read(overflow)]
         return files.compactMap { try? $0.map(AgentStatus.init(parsing:)) }.max { $0.updated < $1.updated }
-    }
-}
-
-extension AgentFailure {
-    /// The failure with its causes, on one line.
-    init(_ failure: Failure) {
-        self.init(code: failure.code, message: failure.chain, hint: failure.hint ?? "")
     }
 }

@@ -52,7 +52,7 @@ struct ProgramSandbox: Sendable {
 
     let node: any NodeWriter
     var runner: any CommandRunner = SubprocessRunner()
-    var folder: FilePath = "/run/kopslite/preflight"
+    var folder: FilePath = "/run/kopslite/settings-check"
     var snapshotter = "overlayfs"
     /// A refusal takes half a second on one core.
     var seconds = 5
@@ -84,7 +84,7 @@ struct ProgramSandbox: Sendable {
             case .file(let path): path.string
             case .image(let name): ImageName(name).text
             }
-        let setup = ["sh", "-c", Self.script, "preflight", root.string, source, snapshotter, "\(seconds)"]
+        let setup = ["sh", "-c", Self.script, "settings-check", root.string, source, snapshotter, "\(seconds)"]
         let program = [start.component.rawValue] + start.arguments
         var command = Command(
             "unshare",

@@ -9,7 +9,7 @@ import StateStore
 import SystemPackage
 
 /// Asks kubelet and the static pods about their new settings before anything is restarted.
-struct Preflight: Sendable {
+struct SettingsCheck: Sendable {
     struct Outcome {
         /// Why the machine does not take the generation.
         var refusal: Failure?
@@ -20,7 +20,7 @@ struct Preflight: Sendable {
     }
 
     /// The answers of the last check by the digests of the starts, so that a machine which waits does not ask every minute.
-    private static let memory: FilePath = "/run/kopslite/preflight.json"
+    private static let memory: FilePath = "/run/kopslite/settings-check.json"
 
     let node: any NodeWriter
     /// Whether to ask again what has been answered before.
@@ -108,7 +108,7 @@ struct Preflight: Sendable {
     }
 }
 
-extension Preflight {
+extension SettingsCheck {
     /// The check of a real machine; Docker's images cannot be mounted, so there only kubelet is asked.
     init(of fresh: NodeInputs, after former: NodeInputs, on node: LiveNode, forgets: Bool) {
         var sandbox = ProgramSandbox(node: node)

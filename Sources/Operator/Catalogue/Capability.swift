@@ -23,7 +23,7 @@ extension Catalogue {
 
     /// The fields with which a running cluster could get a capability.
     package func fields(for capability: Capability, in cluster: ResolvedCluster) -> [String] {
-        let isOwn = capability == .loadBalancers && cluster.facts.launching == .byEnrollment
+        let isOwn = capability == .loadBalancers && cluster.launching.keepsAddresses
         return (isOwn ? ["spec.nodeLoadBalancer.enabled"] : [])
             + entries(with: capability, for: cluster).filter { !$0.isPodNetwork }.map {
                 "spec.\($0.field)\($0.defaults["enabled"] == nil ? "" : ".enabled")"

@@ -124,7 +124,7 @@ package struct ClusterTakeover {
         let others = [
             "Will delete kops' controllers \(deleted.joined(separator: ", ")), and rename config in kops' store."
         ]
-        return (try await TakeoverCommit.update(of: name, in: repository, world, isPreview: true).plan(), others)
+        return (try await TakeoverCommit.plan(of: name, in: repository, world, isPreview: true), others)
     }
 
     /// Commits, and returns a line for each thing that is left of kops; `nil` if it was committed before.

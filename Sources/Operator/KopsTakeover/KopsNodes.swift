@@ -29,7 +29,7 @@ struct KopsNodes {
                 obstacles.append(
                     "no instance of the cluster has the name of the Node \(name); delete it if its machine is gone, or have kops name Nodes by their instances"
                 )
-            } else if node["metadata"]?["annotations"]?[RolloutPlanner.needsUpdate]?.string != nil {
+            } else if node["metadata"]?["annotations"]?[NodeDrain.needsUpdate]?.string != nil {
                 obstacles.append("the Node \(name) needs an update; \(rolling)")
             } else if let version = KubernetesVersion(ofKubelet: node), version != cluster.spec.kubernetesVersion {
                 obstacles.append("the Node \(name) runs Kubernetes \(version); \(rolling)")

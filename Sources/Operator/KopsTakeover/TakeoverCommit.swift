@@ -12,22 +12,22 @@ struct TakeoverCommit {
     let journal: TakeoverJournal
     let hold: TakeoverProgress.Hold
 
-    /// The update that it makes.
-    static func update(
+    /// The plan of the update that it makes.
+    static func plan(
         of name: String,
         in repository: ClusterRepository,
         _ world: any World,
         expecting digest: String? = nil,
         isPreview: Bool = false
-    ) async throws -> ClusterUpdate {
+    ) async throws -> UpdatePlan {
         var cluster = try await repository.resolved(name)
         // The specs may have been edited since the switch.
-        try await ClusterUpdate(UpdateRequest(repository: repository, cluster: cluster), in: world)
-            .refuseUpgradeDuringTakeover()
+        try await TakeoverGuard.refuseUpgrade(of: cluster, in: repository)
         cluster.takeover?.stage = .committed
-        var request = UpdateRequest(repository: repository, cluster: cluster)
-        (request.isOfTakeover, request.expectedPlan, request.isPreview) = (true, digest, isPreview)
-        return try ClusterUpdate(request, in: world)
+        let request = UpdateRequest(repository: repository, cluster: cluster).with {
+            ($0.isOfTakeover, $0.expectedPlan, $0.isPreview) = (true, digest, isPreview)
+        }
+        return try await UpdatePlanner(request, in: world).plan()
     }
 
     /// Returns a line for each thing that is left of kops.
@@ -45,7 +45,7 @@ struct TakeoverCommit {
         if journal.record.additions == nil {
             let expected = journal.record.step == .switched ? digest : nil
             let additions = try await journal.renewing {
-                try await site.additions(in: Self.update(of: name, in: repository, world, expecting: expected).plan())
+                try await site.additions(in: Self.plan(of: name, in: repository, world, expecting: expected))
             }
             try await journal.change { record in
                 record.additions = additions
@@ -59,8 +59,7 @@ struct TakeoverCommit {
             try await folder.store.remove(folder["config"].key, when: .always)
         }
         try await journal.renewing {
-            let update = try await Self.update(of: name, in: repository, world)
-            try await update.apply(update.plan(), progress: progress)
+            try await UpdateApplier(of: Self.plan(of: name, in: repository, world), progress: progress).apply()
         }
         progress("deleting kops' controllers")
         try await journal.wait("kops' controllers could not be deleted", within: .seconds(300)) {

@@ -202,7 +202,7 @@ struct TakeoverPlanner {
     private func resolved(
         _ stage: Takeover.Stage
     ) async throws -> (cluster: ResolvedCluster, repository: ClusterRepository) {
-        let scratch = ClusterRepository(store: MemoryStore(url: repository.store.url), providers: repository.providers)
+        let scratch = try await Rehearsal(beside: repository).repository()
         let declaration = try Declaration(of: kops.name, importing: specs.documents)
         let errors = try await declaration.errors(in: scratch)
         guard errors.isEmpty else { throw InvalidCluster(errors: errors) }
@@ -218,12 +218,13 @@ struct TakeoverPlanner {
         _ stage: Takeover.Stage
     ) async throws -> (changes: [PlanEntry], plan: UpdatePlan, warnings: [String]) {
         let (cluster, scratch) = try await resolved(stage)
-        var request = UpdateRequest(repository: scratch, cluster: cluster)
-        (request.isOfTakeover, request.isPreview) = (true, true)
-        let update = try ClusterUpdate(request, in: world)
-        let plan = try await AccountReview(of: request, in: world).explaining { try await update.plan() }
+        let request = UpdateRequest(repository: scratch, cluster: cluster).with {
+            ($0.isOfTakeover, $0.isPreview) = (true, true)
+        }
+        let planner = try UpdatePlanner(request, in: world)
+        let plan = try await AccountReview(of: request, in: world).explaining(planner.plan)
         try plan.refuseRemovalOfMachines()
-        let warnings = await update.specWarnings.map(\.description) + update.warnings(about: plan)
+        let warnings = await UpdateWarnings(about: plan).ofCluster()
         return (plan.changes.filter { !$0.name.isEmpty && $0.kind != "agent" }.sorted(), plan, warnings)
     }
 }

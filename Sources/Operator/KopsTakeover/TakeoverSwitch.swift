@@ -141,12 +141,10 @@ struct TakeoverSwitch {
     /// Publishes the generation, and gives the cloud all that our machines need.
     private func update() async throws {
         try await journal.renewing { [site, repository = journal.repository, report = journal.progress] in
-            var request = UpdateRequest(repository: repository, cluster: try await repository.resolved(site.name))
-            request.isOfTakeover = true
-            let update = try ClusterUpdate(request, in: site.world)
-            let plan = try await update.plan()
+            let request = UpdateRequest(repository: repository, cluster: try await repository.resolved(site.name))
+            let plan = try await UpdatePlanner(request.with { $0.isOfTakeover = true }, in: site.world).plan()
             try plan.refuseRemovalOfMachines()
-            try await update.apply(plan, progress: report)
+            try await UpdateApplier(of: plan, progress: report).apply()
         }
     }
 

@@ -35,7 +35,7 @@ struct PublishedMachines: Sendable {
         let launcher = cluster.launcher
         let groups = try await launcher.groups(of: name, in: cloud)
         // Without groups, the whole inventory is read, since that refuses the cluster of another store.
-        let launched = launcher.launchesSuccessors ? groups.machines : try await cloud.inventory(of: name).machines
+        let launched = target.cluster.launching.launchesSuccessors ? groups.machines : try await cloud.inventory(of: name).machines
         cluster = cluster.preferring(launched.map(\.name)).naming(launched)
         let objects = try await generation.objects()
         cluster.foundArchitectures = try RolloutTarget.configs(of: cluster, in: objects).mapValues(
@@ -175,7 +175,7 @@ struct PublishedMachines: Sendable {
 
     /// Forgets the addresses of machines that will not come back; the control plane does that for autoscaled ones.
     func release(_ names: [String]) async throws {
-        guard !launcher.launchesSuccessors else { return }
+        guard !target.cluster.launching.launchesSuccessors else { return }
         try await addresses.change { known in for machine in names { known[machine] = nil } }
     }
 }

@@ -54,7 +54,7 @@ extension Rollout {
 
     /// Waits until a group has all its machines, and those that the plan has not seen, or has seen on trial, serve.
     func settle(_ group: RolloutPlan.Group) async throws {
-        guard published.launcher.launchesSuccessors else { return }
+        guard published.launching.launchesSuccessors else { return }
         guard group.cost == .replace || !group.spares.isEmpty || !departed(from: group).isEmpty else { return }
         let unproven = group.machines.filter { !$0.isProven && !$0.needsUpdate }
         // A cordoned machine waits for nobody's health, so it would be deleted beside a successor that has died.

@@ -95,6 +95,8 @@ public struct RolloutPlan: Sendable {
     public let groups: [Group]
     /// What became of an earlier rolling update that this one finishes; `nil` if there is none.
     public let unfinished: String?
+    /// The machines that rule it out.
+    package let outdatedAgents: OutdatedAgents
     /// The rule for the machines that it deletes, and what that has found when the plan was made.
     private(set) var deletionGuard: DeletionGuard?
     package private(set) var deletionWarnings: [String] = []

@@ -10,9 +10,6 @@ import StateStore
 
 /// Compares machines with a target, without changing anything.
 package struct RolloutPlanner {
-    /// The annotation with which anybody can have a node replaced, as in kops.
-    package static let needsUpdate = "kops.k8s.io/needs-update"
-
     let target: RolloutTarget
     let options: RolloutOptions
     let launched: [CloudInventory.Machine]
@@ -25,7 +22,7 @@ package struct RolloutPlanner {
     /// The configurations that machines run, by machine.
     private var running: [String: NodeConfig] = [:]
 
-    private var launcher: any Launcher { target.cluster.launcher }
+    private var launching: Launching { target.cluster.launching }
 
     /// Reads what machines report, and the generations that they run.
     init(
@@ -80,6 +77,7 @@ package struct RolloutPlanner {
         return RolloutPlan(
             groups: groups.filter(isFirst) + groups.filter { !isFirst($0) },
             unfinished: record?.state,
+            outdatedAgents: OutdatedAgents(among: launched.map(\.name), of: target.cluster.name, on: board),
             warnings: packaged(among: groups) + spared + costlyWhileParked(among: groups)
         )
     }
@@ -123,7 +121,7 @@ package struct RolloutPlanner {
     private func plan(_ spec: InstanceGroup) -> RolloutPlan.Group {
         let places = target.places(of: spec, among: launched)
         let existing = launched.filter { $0.instanceGroup == spec.metadata.name }
-        let isResizing = options.resizes && spec.spec.role.role == .node && launcher.providesMachines
+        let isResizing = options.resizes && spec.spec.role.role == .node && launching.providesMachines
         var group = RolloutPlan.Group(spec: spec)
         group.nodes = nodes.map { nodes in existing.count { nodes[$0.name] != nil } }
         group.outdatedWarmed = outdatedWarmed(of: spec.metadata.name)
@@ -170,11 +168,11 @@ package struct RolloutPlanner {
 
     private func pace(_ group: inout RolloutPlan.Group, size: Int) {
         let (own, shared) = (group.spec.spec.rollingUpdate, target.cluster.cluster.spec.rollingUpdate)
-        let surge = (own?.maxSurge ?? shared?.maxSurge)?.of(size, roundingUp: true) ?? launcher.defaultSurge
+        let surge = (own?.maxSurge ?? shared?.maxSurge)?.of(size, roundingUp: true) ?? launching.defaultSurge
         let limit = own?.maxUnavailable ?? shared?.maxUnavailable
         let unavailable = limit?.of(size, roundingUp: false) ?? 0
         let drained = group.machines.indices.filter { group.machines[$0].updateCost >= .drain }
-        let eligible = drained.count { launcher.launchesSuccessors || group.machines[$0].twin != nil }
+        let eligible = drained.count { launching.launchesSuccessors || group.machines[$0].twin != nil }
         if !options.isCloudOnly { group.surge = min(surge, eligible) }
         // Once a successor runs, there is no use in updating the old machine as well.
         if group.surge > 0 { for index in drained { group.machines[index].cost = .replace } }
@@ -209,7 +207,7 @@ package struct RolloutPlanner {
         if nodeup == .older { change.add(agent: "nodeup") }
         let isOfKops = target.cluster.isLaunchedByKops(name)
         if isOfKops { change = MachineChange(cost: .replace, reason: "kops has launched it") }
-        if !launcher.entersMachines, change.cost < .replace, let reason = replacing(found, for: change) {
+        if !launching.entersMachines, change.cost < .replace, let reason = replacing(found, for: change) {
             change = MachineChange(cost: .replace, reason: reason)
         }
         if change.cost < .replace, let reason = forcing(name) {
@@ -265,7 +263,7 @@ package struct RolloutPlanner {
         if change.cost == .drain { return change.reason }
         if machine.isDetached { return "it has been detached from its group" }
         if machine.state != "running" { return "it is \(machine.state)" }
-        return !launcher.launchesSuccessors || target.hasSubnet(of: machine)
+        return !launching.launchesSuccessors || target.hasSubnet(of: machine)
             ? nil : "its group has left its subnet in \(machine.zone)"
     }
 
@@ -275,9 +273,9 @@ package struct RolloutPlanner {
         {
             return "forced"
         }
-        let isAnnotated = nodes?[machine]?["metadata"]?["annotations"]?[Self.needsUpdate]?.string != .none
+        let isAnnotated = nodes?[machine]?["metadata"]?["annotations"]?[NodeDrain.needsUpdate]?.string != .none
         // The Node outlives its machine, and loses the annotation when the new one is ready.
-        return isAnnotated && record?.turns[machine] == nil ? "its Node has the annotation \(Self.needsUpdate)" : nil
+        return isAnnotated && record?.turns[machine] == nil ? "its Node has the annotation \(NodeDrain.needsUpdate)" : nil
     }
 }
 

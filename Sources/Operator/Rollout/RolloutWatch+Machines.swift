@@ -202,7 +202,7 @@ extension RolloutWatch {
 
     /// A group of the control plane that has yet to launch its machine.
     private func vacantControlPlane() -> String? {
-        guard cluster.launcher.launchesSuccessors else { return nil }
+        guard cluster.launching.launchesSuccessors else { return nil }
         let groups = cluster.groups.filter { $0.spec.role.role == .controlPlane && $0.spec.minSize != 0 }
         return groups.first { cluster.machines(of: $0).isEmpty }?.metadata.name
     }

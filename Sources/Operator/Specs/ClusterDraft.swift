@@ -224,7 +224,7 @@ package struct ClusterDraft {
         (spec.role, spec.image) = (written, image ?? cloud.defaults.imageOfNewGroups)
         guard !written.isBastion else { return InstanceGroup(name: group, cluster: name, spec: spec) }
         // Adding a host should not take an edit of its group.
-        if cloud.facts.launching == .byEnrollment, role == .node { spec.maxSize = 1000 }
+        if !cloud.facts.launching.providesMachines, role == .node { spec.maxSize = 1000 }
         spec.machineType = machineTypes[role]
         let architecture = cloud.architecture(of: spec) ?? .amd64
         spec.image = machines.images[role] ?? image ?? cloud.defaults.imageOfNewGroups.map(architecture.counterpart)

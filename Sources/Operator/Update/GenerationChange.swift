@@ -6,35 +6,35 @@ import Convergence
 import Foundation
 import StateStore
 
-/// Whether an update needs a new generation, and its publication.
-extension ClusterUpdate {
+/// How the next generation differs from the current one.
+struct GenerationChange: UpdatePart {
+    let context: UpdateContext
+    let objects: [String: [UInt8]]
+    let standing: GenerationHealth
+
     /// The changes to the current generation; `nil` if there are none.
-    func generationChange(
-        _ objects: [String: [UInt8]],
-        _ standing: GenerationHealth,
-        _ keyring: Keyring?
-    ) async throws -> PlanEntry? {
+    func entry(with keyring: Keyring?) async throws -> PlanEntry? {
         // Before the first generation, nothing can be lost.
         let isFirst = standing.place.number == 0 && standing.place.version == nil
         let notes: [String] = standing.fault.flatMap { isFirst ? nil : ["! \($0)"] } ?? []
         guard let current = standing.generation else {
-            let added = ObjectDifference(from: [:], to: objects).changes(withholding: request.withholdsFreeText)
+            let added = ObjectDifference(from: [:], to: objects).changes(withholding: options.withholdsFreeText)
             return PlanEntry(.create, PlanEntry.generationKind, changes: added, notes: notes)
         }
         var changes = try await ObjectDifference(from: current.objects(), to: objects)
-            .changes(withholding: request.withholdsFreeText)
+            .changes(withholding: options.withholdsFreeText)
         if let keyring { changes += Self.trustChanges(from: current.manifest.trust, to: keyring.trust) }
         let isRevised = keyring?.revision != current.manifest.keyringRevision
         if changes.isEmpty, notes.isEmpty, isRevised { changes = [Change("~", "keyring")] }
         if changes.isEmpty, request.isRecovery {
             changes = [Change("~", "number, so that every machine reports again")]
         }
-        if changes.isEmpty, request.isUrgent {
+        if changes.isEmpty, options.isUrgent {
             changes = [
                 Change("~", "generation \(current.number) again, as urgent, with all that machines have yet to apply")
             ]
         }
-        if request.skipsPreflight, !changes.isEmpty || current.manifest.skipsPreflight != true {
+        if options.skipsSettingsCheck, !changes.isEmpty || current.manifest.skipsPreflight != true {
             changes.append(Change("~", "machines restart programs without asking them about their settings first"))
         }
         if !changes.isEmpty || !notes.isEmpty {
@@ -65,11 +65,7 @@ extension ClusterUpdate {
     }
 
     /// What `log` says about the next generation.
-    private func message(
-        for objects: [String: [UInt8]],
-        over standing: GenerationHealth,
-        _ keyring: Keyring
-    ) async throws -> String {
+    func message(with keyring: Keyring) async throws -> String {
         if let past = request.past { return past.message }
         if request.isRecovery, let recovered = standing.generation { return "recover generation \(recovered.number)" }
         guard let current = standing.generation else {
@@ -79,33 +75,17 @@ extension ClusterUpdate {
         return try await ObjectDifference(from: current.objects(), to: objects).summary
             ?? (!isRenewal
                 ? "update the keyring"
-                : request.isUrgent || request.skipsPreflight ? "repeat generation \(current.number)" : "renew")
+                : options.isUrgent || options.skipsSettingsCheck ? "repeat generation \(current.number)" : "renew")
     }
 
-    /// Publishes a generation if anything has changed, and returns its number.
-    func publish(
-        _ objects: [String: [UInt8]],
-        over standing: GenerationHealth,
-        _ keyring: Keyring
-    ) async throws -> Int? {
-        guard try await generationChange(objects, standing, keyring) != nil else { return nil }
-        if let key = keyring.signing.first, keyring.signing.allSatisfy({ $0.trusted.isExpired(at: now) }) {
-            throw GenerationError.keyExpired(cluster: cluster.name, key: key.id, notAfter: key.notAfter)
+    /// The zone whose records have to be deleted, because the next generation no longer uses it.
+    func abandonedZone() async -> ClusterZone? {
+        func names(_ bytes: [UInt8]?) -> PublishedNames? {
+            bytes.flatMap { try? JSONDecoder().decode(NodeConfig.self, from: Data($0)) }?.controlPlane?.names
         }
-        var writer = GenerationWriter(store: store, keyring: keyring, author: world.author)
-        writer.lifetime = cluster.cluster.generationLifetime
-        var message = try await message(for: objects, over: standing, keyring)
-        if request.isUrgent {
-            writer.urgency = UrgentPublication.urgency(of: cluster)
-            message += " (urgent)"
-        }
-        writer.skipsPreflight = request.skipsPreflight
-        if request.skipsPreflight { message += " (without preflight)" }
-        var place = standing.place
-        // The history starts again, instead of ending at a generation that is missing.
-        if request.isRecovery { place.manifest = nil }
-        let published = try await writer.publish(objects: objects, over: place, message: message, now: now)
-        try await repository.remember(published.manifest)
-        return published.manifest.generation
+        guard let old = await ClusterZone(of: cluster.name, in: repository, world) else { return nil }
+        let group = cluster.groups.first { $0.spec.role.role == .controlPlane }?.metadata.name ?? ""
+        let new = names(objects["nodes/\(group).json"])
+        return (new?.zone, new?.zoneID) == (old.names.zone, old.names.zoneID) ? nil : old
     }
 }

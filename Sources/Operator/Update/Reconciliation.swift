@@ -11,38 +11,36 @@ public struct Reconciliation {
     public let changes: UpdatePlan
     /// What they cost the machines.
     public let rollout: RolloutPlan
-    private let update: ClusterUpdate
     package private(set) var options: RolloutOptions
 
     /// Plans, without changing anything; throws if the request expects another plan.
     public init(_ request: UpdateRequest, options: RolloutOptions = RolloutOptions(), in world: any World) async throws
     {
-        var request = request
-        request.defersWorkers = request.cluster.launcher.namesMachines && !request.cluster.isParked
-        // The digest covers the rolling update, which is planned last.
-        let expected = request.expectedPlan
-        request.expectedPlan = nil
-        request.isCloudOnly = request.isCloudOnly || options.isCloudOnly
         self.options = options
-        self.options.isCloudOnly = request.isCloudOnly
+        self.options.isCloudOnly = request.options.isCloudOnly || options.isCloudOnly
         self.options.resizes = true
-        update = try ClusterUpdate(request, in: world)
-        var planned = try await update.plan()
-        var rollout = try await update.rollout(after: planned, options: self.options)
+        let first = request.with { [isCloudOnly = self.options.isCloudOnly] in
+            $0.defersWorkers = request.cluster.launching.namesMachines && !request.cluster.isParked
+            // The digest covers the rolling update, which is planned last.
+            $0.expectedPlan = nil
+            $0.isCloudOnly = isCloudOnly
+        }
+        var planned = try await UpdatePlanner(first, in: world).plan()
+        var rollout = try await planned.cost(options: self.options)
         let doomed = Set(rollout.doomed)
         let rule = DeletionGuard(
             of: planned.launched.filter { doomed.contains($0.name) },
-            in: update.cluster,
-            isCloudOnly: request.isCloudOnly,
-            command: self.options.preview(for: update.cluster.name),
-            update.repository,
+            in: request.cluster,
+            isCloudOnly: self.options.isCloudOnly,
+            command: self.options.preview(for: request.cluster.name),
+            request.repository,
             world
         )
         try await rollout.submit(to: rule)
         self.rollout = rollout
         planned.rollout = rollout
         changes = planned
-        if let expected { try planned.require(digest: expected) }
+        if let expected = request.options.expectedPlan { try planned.require(digest: expected) }
     }
 
     /// Whether the cluster and its machines already match the specs.
@@ -56,15 +54,15 @@ public struct Reconciliation {
         observer: any RolloutObserver,
         progress: @escaping @Sendable (String) -> Void
     ) async throws -> RollingUpdate.Outcome {
-        let (name, repository, world) = (update.cluster.name, update.repository, update.world)
+        let (name, repository, world) = (changes.request.cluster.name, changes.request.repository, changes.context.world)
         try await RollingUpdate.refuseOther(of: name, in: repository, world, note: progress)
         try await rollout.deletionGuard?.require(awaitingAPI: rollout.unfinished == nil, progress: progress)
-        var update = update
+        var applier = UpdateApplier(of: changes, progress: progress)
         // The rolling update rings once it has held back the machines that it takes in its own order.
-        update.ringsDoorbell = rollout.isEmpty || options.isCloudOnly
-        if !changes.isEmpty { try await update.apply(changes, progress: progress) }
+        applier.ringsDoorbell = rollout.isEmpty || options.isCloudOnly
+        if !changes.isEmpty { try await applier.apply() }
         // Nothing could be drained or validated.
-        guard !update.cluster.isParked else { return .completed }
+        guard !changes.request.cluster.isParked else { return .completed }
         let rolling = try await RollingUpdate(of: name, options: options, in: repository, world)
         let outcome = try await rolling.run(rolling.plan(), observer: observer)
         guard outcome == .completed, !options.isCloudOnly else { return outcome }
@@ -76,30 +74,12 @@ public struct Reconciliation {
             note: progress
         )
         guard report.isValid else {
+            let report = await RevertAdvice(for: name, in: repository, world).checked(report)
             throw CommandFailure(
                 reasons: ["the machines of \(name) are up to date, but the cluster is not valid"],
                 details: report.problems.map { "\($0.name): \($0.message)" }
             )
         }
         return outcome
-    }
-}
-
-extension ClusterUpdate {
-    /// What a plan will cost the machines once it is applied.
-    public func rollout(after plan: UpdatePlan, options: RolloutOptions = RolloutOptions()) async throws -> RolloutPlan
-    {
-        var target = try RolloutTarget(
-            cluster: cluster.preferring(plan.launched.map(\.name)),
-            generation: plan.standing.place.number + (plan.changes.publishes ? 1 : 0),
-            objects: plan.desired.objects,
-            machines: plan.desired.cloud.machines
-        )
-        target.isUrgent = plan.changes.publishes ? request.isUrgent : plan.standing.generation?.manifest.urgency != nil
-        target.groupDigests = try await cluster.launcher.digests(ofGroupsIn: plan.desired.cloud, in: cloud)
-        let launched = plan.launched.filter { !plan.removal.retired.contains($0.name) }
-        var planner = try await RolloutPlanner(target: target, options: options, launched: launched, in: repository)
-        try await planner.findWarmed(in: cloud)
-        return try planner.plan()
     }
 }

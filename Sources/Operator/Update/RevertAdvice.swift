@@ -5,23 +5,28 @@ import Core
 import StateStore
 
 /// Takes the advice to revert out of a report if that revert would be refused; machines give it without knowing.
-struct RevertAdvice {
-    let clusterName: String
-    let repository: ClusterRepository
-    let world: any World
+package struct RevertAdvice {
+    private let clusterName: String
+    private let repository: ClusterRepository
+    private let world: any World
 
-    func checked(_ report: ValidationReport) async -> ValidationReport {
+    package init(for clusterName: String, in repository: ClusterRepository, _ world: any World) {
+        (self.clusterName, self.repository, self.world) = (clusterName, repository, world)
+    }
+
+    package func checked(_ report: ValidationReport) async -> ValidationReport {
         var report = report
-        let messages = (report.problems + report.warnings).map(\.message)
-        let numbers = Set(messages.flatMap { $0.matches(of: /revert (\d+) --name/) }.compactMap { Int($0.1) })
-        let commands = UpdateCommands(clusterName: clusterName)
-        for number in numbers.sorted() {
+        for number in Set((report.problems + report.warnings).compactMap(\.revertTo)).sorted() {
             guard let reason = await refusal(ofRevertTo: number) else { continue }
+            let revert = MachineAdvice(for: clusterName, nil).reverting(to: number)
             let advice =
-                "\(commands.update) once you have corrected the spec (there is no way back to generation \(number): \(reason))"
+                "\(UpdateCommands(clusterName: clusterName).update) once you have corrected the spec (there is no way back to generation \(number): \(reason))"
             func corrected(_ problem: ValidationReport.Problem) -> ValidationReport.Problem {
+                guard problem.revertTo == number else { return problem }
                 var problem = problem
-                problem.message.replace(commands.revert(to: number), with: advice)
+                // An agent of another release may have other words for it.
+                if !problem.message.contains(revert) { problem.message += "; run \(revert)" }
+                problem.message.replace(revert, with: advice)
                 return problem
             }
             report.problems = report.problems.map(corrected)
@@ -34,7 +39,7 @@ struct RevertAdvice {
     private func refusal(ofRevertTo number: Int) async -> String? {
         do {
             let request = try await UpdateRequest(reverting: clusterName, to: number, in: repository)
-            try await ClusterUpdate(request, in: world).checkReleases()
+            try await SourceCheck(context: UpdateContext(request, in: world)).checkReleases()
             return nil
         } catch is StoreError {
             return nil

@@ -6,9 +6,9 @@ import ClusterState
 extension World {
     /// The cloud for an update.
     func cloud(for request: UpdateRequest) throws -> any Cloud {
-        let cluster = request.cluster
+        let (cluster, options) = (request.cluster, request.options)
         var context = context(for: request.repository)
-        context.target = request.cloudTarget ?? .direct
+        context.target = options.cloudTarget ?? .direct
         if let feature = context.target.feature, !cluster.rules.has(feature) {
             throw CommandFailure(
                 "--target \(context.target.name) is only for \(request.repository.providers.rules.titles(with: feature))"
@@ -21,7 +21,7 @@ extension World {
             ?? CloudPlace(region: "", settings: cluster.cluster.spec.cloudSettings)
         context.takeover = cluster.takeover.map { _ in CloudTakeover(of: cluster.cluster) }
         // A plan that is only for others to read takes no permission to write.
-        (context.checksAccount, context.isPreview) = (!request.withholdsFreeText, request.isPreview)
+        (context.checksAccount, context.isPreview) = (!options.withholdsFreeText, options.isPreview)
         return try cloud(named: cluster.rules.name, among: request.repository.providers, in: context)
     }
 }

@@ -24,7 +24,15 @@ extension ClusterValidation {
                 message: "the report cannot be read, or was not written with the machine's key"
             )
         }
-        return failed.map { Self.row(of: $0, "failed") } + silentAgents() + speechlessMachines() + damaged
+        return failed.map { Self.row(of: $0, "failed") } + silentAgents() + speechlessMachines() + outdatedAgents() + damaged
+    }
+
+    /// A file repository can still supply them.
+    private func outdatedAgents() -> [ValidationReport.Problem] {
+        let board = observation.board
+        let outdated = OutdatedAgents(among: board.reports.map(\.instance), of: cluster.name, on: board)
+        guard let failure = outdated.failure else { return [] }
+        return [.init(kind: "Cluster", name: cluster.name, message: failure.summary, needsOperator: true)]
     }
 
     /// Failures of agents that have converged nevertheless.
@@ -73,19 +81,16 @@ extension ClusterValidation {
 
     private static func row(of report: AgentStatus, _ verb: String) -> ValidationReport.Problem {
         let failure = report.failure ?? AgentFailure(code: "unknown", message: "the agent gave no reason")
-        let hint = failure.hint.isEmpty ? "" : "; \(failure.hint)"
         return .init(
             kind: "Machine",
             name: report.instance,
-            message: "\(report.agent) \(verb): [\(failure.code)] \(failure.message)\(hint)"
+            message: "\(report.agent) \(verb): \(failure.summary)",
+            revertTo: failure.revertTo
         )
     }
 }
 
 extension AgentStatus {
-    /// Whether it waits for an operator or for the machine that tries a change first, which is no failure.
-    var isHeld: Bool { [DisruptiveChange.code, TrialCode.waiting].contains(failure?.code) }
-
     /// Whether a change has been rolled back, or etcd has raised an alarm and rejects writes.
     fileprivate var isBlocked: Bool { failure?.rejectsChange == true || failure?.code.hasPrefix("etcd-alarm-") == true }
 }

@@ -26,12 +26,13 @@ extension ClusterValidation {
         guard let generation = observation.generation, generation.number > 1, let change = observation.lastChange,
             change.contains(": "), observation.taken.timeIntervalSince(generation.since) < 3600 || !laggards.isEmpty
         else { return [] }
-        let undo = UpdateCommands(clusterName: cluster.name).revert(to: lastWorking(before: generation.number))
+        let working = lastWorking(before: generation.number)
         return [
             .init(
                 kind: "Generation",
                 name: "\(generation.number)",
-                message: "has changed \(change); if that is the cause, run \(undo)"
+                message: "has changed \(change); if that is the cause, run \(cluster.advice.reverting(to: working))",
+                revertTo: working
             )
         ]
     }
@@ -99,7 +100,8 @@ extension ClusterValidation {
                 kind: "Machine",
                 name: row.machine,
                 message: progress?.explanation(of: row, isOverdue: isOverdue) ?? "",
-                needsOperator: row.obstacle != nil
+                needsOperator: row.obstacle != nil,
+                revertTo: row.obstacle?.revertTo
             )
         }
     }

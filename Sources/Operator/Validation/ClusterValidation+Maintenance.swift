@@ -20,7 +20,7 @@ extension ClusterValidation {
 
     /// Where no group launches machines, the operator has to do what a repair would.
     func repairWarnings() -> [ValidationReport.Problem] {
-        guard !cluster.launcher.launchesSuccessors else { return [] }
+        guard !cluster.launching.launchesSuccessors else { return [] }
         let delays = cluster.repairDelays
         return (observation.nodes ?? []).filter { !$0.isReady }.compactMap { node in
             let name = node.objectName
@@ -30,8 +30,8 @@ extension ClusterValidation {
                 observation.taken.timeIntervalSince(since) >= TimeInterval(delay)
             else { return nil }
             let next =
-                cluster.launcher.providesMachines
-                ? "kopslite update cluster \(cluster.name) --yes" : Enrollment.command(for: group, of: cluster.name)
+                cluster.launching.providesMachines
+                ? "kopslite update cluster \(cluster.name) --yes" : EnrollmentLauncher.command(for: group, of: cluster.name)
             let commands = "kopslite delete instance \(name) --name \(cluster.name), and then \(next)"
             return .init(
                 kind: "Repair",

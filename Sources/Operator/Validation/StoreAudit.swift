@@ -308,7 +308,7 @@ package struct StoreAudit {
             let etcd = audit(of: backups.etcdCluster)
             lines += try await etcd.request(answeredBy: backups.all)
             // Members on an operator's own machines may use directories, which are not claimed.
-            if cluster.launcher.providesMachines { lines += try await etcd.claims() }
+            if cluster.launching.providesMachines { lines += try await etcd.claims() }
         }
         return lines
     }

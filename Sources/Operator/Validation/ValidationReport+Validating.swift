@@ -57,9 +57,7 @@ extension ValidationReport {
                     in: repository,
                     world
                 )
-                return await RevertAdvice(clusterName: cluster.name, repository: repository, world: world).checked(
-                    report
-                )
+                return report
             }
             if change?.hasTurns == true, let line = change?.summary, line != summary {
                 note(line)

@@ -45,10 +45,3 @@ struct PhaseSummary: Sendable, Equatable {
         return failure
     }
 }
-
-extension AgentFailure {
-    /// The failure with its causes, on one line.
-    init(_ failure: Failure) {
-        self.init(code: failure.code, message: failure.chain, hint: failure.hint ?? "")
-    }
-}

@@ -112,7 +112,7 @@ struct ClusterState: Sendable {
 
     /// The instance group of each machine that an autoscaling group has launched.
     func groups(_ keys: NodeState) async throws -> [String: String] {
-        guard try await keys.inputs().config.facts.launching == .byGroups else { return [:] }
+        guard try await keys.inputs().config.facts.launching.roster == .cloud else { return [:] }
         return try await reaching {
             try await MachineAddresses(store: authenticated($0, with: keys), layout: layout).groups()
         }

@@ -24,7 +24,7 @@ struct StepRequirements: Sendable, Equatable, CustomStringConvertible {
         terminationQueue = config.controlPlane?.terminationQueue
         termination = config.controlPlane?.termination
         awaitsSnapshot = config.controlPlane?.awaitsSnapshot == true
-        isEnrolled = config.facts.launching == .byEnrollment
+        isEnrolled = !config.facts.launching.providesMachines
         carriers = (config.usesGossip == true ? ["gossip"] : []) + (config.controlPlane?.names == nil ? [] : ["DNS"])
     }
 

@@ -22,6 +22,8 @@ public struct Failure: Error, Sendable, CustomStringConvertible {
     public var message: String
     /// The remedy, if known.
     public var hint: String?
+    /// The generation to which the remedy advises a revert; `nil` if it does not.
+    package var revertTo: Int?
     /// The underlying error.
     public var cause: (any Error)?
 

@@ -103,7 +103,7 @@ struct CreateClusterCommand: ContextCommand {
             context.console.note("warning: \(problem)")
         }
         // A cloud without the target refuses it here, before anything is written.
-        if scope.cloudTarget != nil { _ = try ClusterUpdate(request(for: resolved, in: repository), in: context.world) }
+        if scope.cloudTarget != nil { _ = try UpdatePlanner(request(for: resolved, in: repository), in: context.world) }
         let credentials = try machines.credentials(of: draft.cluster, in: context)
         if !dryRun { try context.checkStore(of: repository, for: draft.cloud, isBuilding: isBuilding) }
         if !dryRun, isBuilding { try await AddonResolver.requireHelm(forNew: resolved, in: context.world) }
@@ -132,8 +132,8 @@ struct CreateClusterCommand: ContextCommand {
             return suggest(name, context.console)
         }
         context.console.line()
-        var request = request(for: try await repository.resolved(name), in: repository)
-        try await context.declareFoundSettings(in: &request, asksForDNS: topology.dns != nil)
+        let declared = request(for: try await repository.resolved(name), in: repository)
+        let request = try await context.withFoundSettings(declared, asksForDNS: topology.dns != nil)
         try await context.update(request, isConfirmed: true)
         guard context.dialect == .kops, !scope.leavesMachines else { return }
         var export = try KubeconfigOptions.parse(["--admin"]).export(in: context)
@@ -142,9 +142,9 @@ struct CreateClusterCommand: ContextCommand {
     }
 
     private func request(for cluster: ResolvedCluster, in repository: ClusterRepository) -> UpdateRequest {
-        var request = UpdateRequest(repository: repository, cluster: cluster)
-        (request.leavesMachines, request.cloudTarget) = (scope.leavesMachines, scope.cloudTarget)
-        return request
+        UpdateRequest(repository: repository, cluster: cluster).with {
+            ($0.leavesMachines, $0.cloudTarget) = (scope.leavesMachines, scope.cloudTarget)
+        }
     }
 
     /// The specs after --set and --unset, if they are valid.

@@ -129,7 +129,7 @@ struct DeleteClusterCommand: ContextCommand {
     ) async throws -> [any Cloud] {
         let (spec, known) = ((try? await repository.cluster(name))?.spec, KnownClouds.supported)
         func hasRegions(_ cloud: String?) -> Bool { cloud.flatMap(known.named)?.hasRegions == true }
-        func hasTickets(_ cloud: String?) -> Bool { cloud.flatMap(known.named)?.facts.launching == .withTickets }
+        func hasTickets(_ cloud: String?) -> Bool { cloud.flatMap(known.named)?.facts.launching.issuesTickets == true }
         if let region, let spec, known.named(spec.cloudProvider)?.region(of: spec) != region {
             throw CommandFailure(
                 "the cluster \(name) in this state store is not in \(region)",

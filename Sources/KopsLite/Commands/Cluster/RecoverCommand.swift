@@ -69,22 +69,23 @@ struct RecoverClusterCommand: PlanningCommand {
             )
         }
         guard plan.newerKeysets.isEmpty else { return try await stopBeforeUpdate(recovery, plan, of: name, console) }
-        var rehearsed = try await request(for: name, in: plan.rehearsal)
-        rehearsed.rehearsed = CommandContext.commandLine(context.arguments)
+        var options = UpdateOptions()
+        options.leavesMachines = scope.leavesMachines
+        digests.apply(to: &options)
+        let rehearsed = try await UpdateRequest(recovering: name, in: plan.rehearsal, options: options)
+            .with { $0.rehearsed = CommandContext.commandLine(context.arguments) }
         guard yes else {
             try await context.update(rehearsed, isConfirmed: false)
-            let options = plan.differences.isEmpty ? "--yes" : "--yes --accept-differences"
-            return console.line("Nothing was written; to recover the cluster, add \(options)")
+            let flags = plan.differences.isEmpty ? "--yes" : "--yes --accept-differences"
+            return console.line("Nothing was written; to recover the cluster, add \(flags)")
         }
         // Whatever would stop the update stops the recovery before it has written anything.
-        rehearsed.isPreview = false
         let review = AccountReview(of: rehearsed, in: context.world)
-        let changes = try await review.explaining { try await ClusterUpdate(rehearsed, in: context.world).plan() }
+        let changes = try await review.explaining { try await UpdatePlanner(rehearsed, in: context.world).plan() }
         _ = try await review.warnings(before: changes)
         try await recovery.apply(plan, progress: console.line)
         do {
-            var real = try await request(for: name, in: repository)
-            real.recovered = plan.objects
+            let real = try await UpdateRequest(recovering: name, expecting: plan.objects, in: repository, options: options)
             try await context.update(real, isConfirmed: true)
         } catch let mismatch as RecoveredObjects.Mismatch {
             throw try await recovery.withdraw(after: mismatch)
@@ -107,13 +108,6 @@ struct RecoverClusterCommand: PlanningCommand {
                 " * make a new keyring from the recovery keyring: kopslite create keypair signing --name \(name) --force"
             )
         }
-    }
-
-    private func request(for name: String, in repository: ClusterRepository) async throws -> UpdateRequest {
-        var request = try await UpdateRequest(recovering: name, in: repository)
-        request.leavesMachines = scope.leavesMachines
-        digests.apply(to: &request)
-        return request
     }
 
     /// That update signs what it finds, so its plan has to be read.
@@ -139,47 +133,5 @@ struct RecoverClusterCommand: PlanningCommand {
                 Self.publication(of: name),
             ]
         )
-    }
-}
-
-extension ClusterRecovery.Plan {
-    func refuseDifferences(unless isAccepted: Bool) throws {
-        guard !differences.isEmpty, !isAccepted else { return }
-        throw CommandFailure(
-            "nothing was written, because the plan names differences, or the machines may be ahead of the backup",
-            remedy: "read the lines above, and add --accept-differences"
-        )
-    }
-
-    func summary(in store: String, now: Date) -> [String] {
-        let age = Age.text(now.timeIntervalSince(saved))
-        var lines = [
-            "\(store.prefix { $0 != "?" }) gets generation \(generation) with its specs and keys, saved \(age) ago."
-        ]
-        if let survivors {
-            lines.append("The cluster still has \(survivors), so etcd keeps its data and no backup is restored.")
-        }
-        if let backup {
-            let taken = "backup \(backup.name), taken \(Age.text(now.timeIntervalSince(backup.name.taken))) ago"
-            let restore = "kopslite etcd restore \(backup.source.clusterName)"
-            lines.append(
-                restores
-                    ? "No control plane or volume is left, so etcd starts from \(taken). Later changes are lost."
-                    : "No control plane runs, so \(taken), is imported. If etcd's data turns out to be lost: \(restore)"
-            )
-            if let keys = backup.snapshot.keys {
-                lines.append(
-                    keys == 0
-                        ? "That backup is empty, so the cluster starts without any of its objects."
-                        : "That backup has \(Count.of(Int(keys), "key")), and none of the data in your workloads' volumes."
-                )
-            }
-        }
-        for url in secondStores where survivors == nil {
-            lines.append(
-                "Backups will be copied to \(url). If the original still does that, add --without-backup-store."
-            )
-        }
-        return lines + differences
     }
 }

@@ -35,7 +35,7 @@ struct UpdateClusterCommand: ContextCommand {
     @OptionGroup var approval: PlanOption
     @OptionGroup var scope: UpdateTargetOptions
     @OptionGroup var rollback: RollbackOption
-    @OptionGroup var preflight: PreflightOptions
+    @OptionGroup var settingsCheck: SettingsCheckOptions
     @OptionGroup var urgency: UrgencyOption
     @OptionGroup var deletion: CloudOnlyOption
     @Option(help: "With --yes: how long to wait for every machine to apply the changes, such as 5m.")
@@ -67,22 +67,20 @@ struct UpdateClusterCommand: ContextCommand {
             try await declareKey(in: sshPublicKey, of: name, in: repository, isConfirmed: yes, context)
         }
         let cluster = try await ClusterResolver(in: repository).resolvedToUpdate(name)
-        var request = UpdateRequest(repository: repository, cluster: cluster)
-        request.leavesMachines = scope.leavesMachines
-        request.cloudTarget = scope.cloudTarget
-        request.expectedPlan = approval.expectPlan
-        rollback.apply(to: &request)
-        preflight.apply(to: &request)
-        request.isUrgent = urgency.urgent
-        request.isCloudOnly = deletion.cloudonly
-        request.reliesOnTerminationHandler = context.dialect == .kops
-        digests.apply(to: &request)
+        var options = UpdateOptions()
+        options.leavesMachines = scope.leavesMachines
+        options.cloudTarget = scope.cloudTarget
+        options.expectedPlan = approval.expectPlan
+        rollback.apply(to: &options)
+        settingsCheck.apply(to: &options)
+        options.isUrgent = urgency.urgent
+        options.isCloudOnly = deletion.cloudonly
+        options.reliesOnTerminationHandler = context.dialect == .kops
+        digests.apply(to: &options)
+        let whole = UpdateRequest(repository: repository, cluster: cluster, options: options)
         let chosen = try selection.select(from: cluster)
-        if chosen.count == cluster.groups.count + cluster.bastions.count {
-            try await context.declareFoundSettings(in: &request)
-        } else {
-            try await request.limit(to: chosen)
-        }
+        let isWhole = chosen.count == cluster.groups.count + cluster.bastions.count
+        let request = try await isWhole ? context.withFoundSettings(whole) : whole.limited(to: chosen)
         if yes, !self.yes { try await refuseChangesInPlace(by: request, context) }
         let isAskedFor = kubeconfig.hasUser || kubeconfig.isInternal
         let isWritten = isAskedFor || createKubeConfig ?? (context.dialect == .kops && !scope.leavesMachines)
@@ -113,8 +111,7 @@ struct UpdateClusterCommand: ContextCommand {
 
     /// The generation that goes with a template reaches running machines at once, which no script for kops expects.
     private func refuseChangesInPlace(by request: UpdateRequest, _ context: CommandContext) async throws {
-        let update = try ClusterUpdate(request, in: context.world)
-        let machines = try await update.rollout(after: update.plan()).groups.flatMap(\.machines)
+        let machines = try await UpdatePlanner(request, in: context.world).plan().cost().groups.flatMap(\.machines)
         guard let machine = machines.first(where: { $0.cost > .nothing && $0.cost < .drain && !$0.isOfAgents }) else {
             return
         }
@@ -141,6 +138,8 @@ struct UpdateClusterCommand: ContextCommand {
                 "warning: the plan lacks the key; declare it with kopslite create sshpublickey \(name) -i \(file)"
             )
         }
+        let request = UpdateRequest(repository: repository, cluster: try await ClusterResolver(in: repository).resolvedToUpdate(name))
+        if !urgency.urgent { try await UpdatePlanner(request, in: context.world).refuseOutdatedAgents() }
         _ = try await declaration.create(in: repository.store, now: context.world.now)
     }
 
@@ -152,13 +151,11 @@ struct UpdateClusterCommand: ContextCommand {
         do {
             return (try await context.update(request, isConfirmed: false), true)
         } catch let failure as Failure where context.dialect == .kops && scope.target == .direct {
-            guard try await ClusterUpdate(request, in: context.world).isLeftToTemplate() else { throw failure }
+            guard try await UpdatePlanner(request, in: context.world).isLeftToTemplate() else { throw failure }
             context.console.note(
                 "warning: \(failure.message), so this plan leaves them out; to apply it, add that --target"
             )
-            var rest = request
-            rest.leavesMachines = true
-            return (try await context.update(rest, isConfirmed: false), false)
+            return (try await context.update(request.with { $0.leavesMachines = true }, isConfirmed: false), false)
         }
     }
 

@@ -39,7 +39,7 @@ struct UpgradeClusterCommand: ContextCommand {
     var finish = false
     @Flag(name: [.short, .long], help: "Apply the changes.")
     var yes = false
-    @OptionGroup var preflight: PreflightOptions
+    @OptionGroup var settingsCheck: SettingsCheckOptions
     @OptionGroup(title: "With --to") var rollout: RolloutArguments
 
     func validate() throws {
@@ -59,8 +59,8 @@ struct UpgradeClusterCommand: ContextCommand {
             channels: context.channels,
             world: context.world
         )
-        upgrade.skipsPreflight = preflight.skipPreflight
-        upgrade.allowsRemovedSettings = preflight.allowRemovedSettings
+        upgrade.skipsSettingsCheck = settingsCheck.skipsCheck
+        upgrade.allowsRemovedSettings = settingsCheck.allowRemovedSettings
         guard let destination else { return try await declare(release, of: name, with: upgrade, context.console) }
         let walk = try await upgrade.walk(to: destination, finishing: finish)
         try await take(walk, context.console) { try await reconcile($0, in: repository, context) }
@@ -73,8 +73,7 @@ struct UpgradeClusterCommand: ContextCommand {
         _ context: CommandContext
     ) async throws {
         let console = context.console
-        var request = UpdateRequest(repository: repository, cluster: cluster)
-        preflight.apply(to: &request)
+        let request = UpdateRequest(repository: repository, cluster: cluster).with(settingsCheck.apply)
         let reconciliation = try await Reconciliation(request, options: rollout.options, in: context.world)
         let observer = rollout.observer(of: cluster.name, in: context)
         guard try await reconciliation.apply(observer: observer, progress: { console.line($0) }) == .completed else {
@@ -106,7 +105,7 @@ struct UpgradeClusterCommand: ContextCommand {
         try await upgrade.declare(proposal)
         console.line("\nUpdates applied to configuration.")
         console.line("You can now apply these changes, using `kopslite update cluster \(name)`")
-        if preflight.skipPreflight || preflight.allowRemovedSettings { console.line("Give it the same override.") }
+        if settingsCheck.skipsCheck || settingsCheck.allowRemovedSettings { console.line("Give it the same override.") }
     }
 
     private func take(

@@ -68,6 +68,7 @@ struct ValidateClusterCommand: ContextCommand {
             checksWholeStore: wholeStore,
             note: context.console.note
         )
+        report = await RevertAdvice(for: name, in: repository, context.world).checked(report)
         if let options = deep.traffic(for: cluster) {
             let (checks, signal) = await Interruption.cancelling {
                 await TrafficCheck.all(

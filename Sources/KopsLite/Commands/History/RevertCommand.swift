@@ -22,7 +22,7 @@ struct RevertCommand: PlanningCommand {
     var yes = false
     @OptionGroup var scope: TargetOption
     @OptionGroup var rollback: RollbackOption
-    @OptionGroup var preflight: PreflightOptions
+    @OptionGroup var settingsCheck: SettingsCheckOptions
     @OptionGroup var urgency: UrgencyOption
     @OptionGroup var deletion: CloudOnlyOption
     @OptionGroup var detail: DetailOption
@@ -30,12 +30,13 @@ struct RevertCommand: PlanningCommand {
     func run(in context: CommandContext) async throws {
         let repository = try state.repository(in: context)
         let name = try nameOption.resolve(nil, in: context)
-        var request = try await UpdateRequest(reverting: name, to: generation, in: repository)
-        request.leavesMachines = scope.leavesMachines
-        rollback.apply(to: &request)
-        preflight.apply(to: &request)
-        request.isUrgent = urgency.urgent
-        request.isCloudOnly = deletion.cloudonly
+        var options = UpdateOptions()
+        options.leavesMachines = scope.leavesMachines
+        rollback.apply(to: &options)
+        settingsCheck.apply(to: &options)
+        options.isUrgent = urgency.urgent
+        options.isCloudOnly = deletion.cloudonly
+        let request = try await UpdateRequest(reverting: name, to: generation, in: repository, options: options)
         if !request.discardedChanges.isEmpty {
             context.console.note("warning: going back discards these changes, which were never published:")
             for line in request.discardedChanges { context.console.note("  \(line)") }

@@ -46,18 +46,19 @@ struct DeleteInstanceGroupCommand: PlanningCommand {
     private func delete(in context: CommandContext) async throws {
         let repository = try state.repository(in: context)
         let name = try nameOption.resolve(nil, in: context)
-        switch try await GroupDeletion.plan(groups, of: name, in: repository, context.world) {
+        var options = UpdateOptions()
+        options.leavesMachines = scope.leavesMachines
+        options.isCloudOnly = deletion.cloudonly
+        options.acceptsRollback = rollback.acceptRollback
+        options.allowsDowngrade = rollback.allowDowngrade
+        digests.apply(to: &options)
+        switch try await GroupDeletion.plan(groups, of: name, in: repository, options: options, context.world) {
         case .specs(let changes, let view):
             try await undeclare(changes, in: view, context.console)
             guard yes else { return }
             try await AppliedRecords(in: repository).noteDeletion(ofGroups: groups, of: name, by: context.world.author)
             await context.warnOfRemainingSteps(of: name, in: repository)
-        case .update(var request):
-            request.leavesMachines = scope.leavesMachines
-            request.isCloudOnly = deletion.cloudonly
-            request.acceptsRollback = rollback.acceptRollback
-            request.allowsDowngrade = rollback.allowDowngrade
-            digests.apply(to: &request)
+        case .update(let request):
             try await context.update(request, isConfirmed: yes)
         }
     }

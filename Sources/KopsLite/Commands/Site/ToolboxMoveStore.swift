@@ -52,7 +52,7 @@ struct ToolboxMoveStore: ContextCommand {
         }
         let missed = try await move.apply(progress: console.line)
         let url = target.store.url
-        if OwnCluster.name(in: context) == name, url != LocalStore.url,
+        if context.ownCluster?.name == name, url != LocalStore.url,
             try await StoreServer(in: context.world).remove()
         {
             console.line("removed this machine's own server")

@@ -44,10 +44,10 @@ struct ToolboxStoreSetup: ContextCommand {
         let holder = holder ?? words.prefix(2).map { $0.prefix(30) }.joined(separator: "-")
         if let host { return try await setUp(on: host, for: holder, context) }
         let own = try await LocalHost(in: context.world)
-        if let name = OwnCluster.name(in: context), OwnCluster.store(in: context) == LocalStore.url {
+        if let cluster = context.ownCluster, cluster.store == LocalStore.url {
             guard address == nil else {
                 throw CommandFailure(
-                    "this machine is the control plane of \(name), and can serve only its own store",
+                    "this machine is the control plane of \(cluster.name), and can serve only its own store",
                     remedy: "leave out --address, or choose a host that is none of the cluster's"
                 )
             }

@@ -55,7 +55,7 @@ struct ToolboxPolicy: ContextCommand {
             .groups(over: CurrentConfiguration(of: cluster.name, in: repository))
         let known = cluster.machines.first { $0.names.contains(machine ?? "") }
         // A host needs its credentials before it is enrolled.
-        let isNewHost = cluster.facts.launching == .byEnrollment && known == nil && DNSName.isLabel(machine ?? "")
+        let isNewHost = cluster.launching.roster == .enrollment && known == nil && DNSName.isLabel(machine ?? "")
         guard machine == nil || known?.role == role || isNewHost else {
             throw CommandFailure("there is no machine \(machine ?? "") with role \(role.rawValue) in \(cluster.name)")
         }
@@ -64,7 +64,7 @@ struct ToolboxPolicy: ContextCommand {
             in: ClusterLayout(clusterName: cluster.name),
             group: known?.group,
             instance: machine,
-            joins: cluster.facts.launching == .byEnrollment
+            joins: cluster.launching.roster == .enrollment
         )
         if role == .node { access = access.excluding(configurations: cluster.controlPlaneConfigurations) }
         if cluster.facts.keys == .admission {

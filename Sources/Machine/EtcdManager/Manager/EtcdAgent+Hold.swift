@@ -96,7 +96,7 @@ extension EtcdAgent {
         guard failure.kind == .permanent, let held = try? await self.report(of: place.member), var report = held.value,
             report.machine == place.machine, report.trouble?.code != failure.code
         else { return failure }
-        report.trouble = AgentFailure(of: failure)
+        report.trouble = AgentFailure(failure)
         try? await dependencies.registers.write(report, to: .report(of: place.member), replacing: held.version)
         return failure
     }

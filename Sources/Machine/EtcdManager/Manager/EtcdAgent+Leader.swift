@@ -70,7 +70,7 @@ extension EtcdAgent {
                     cause: error
                 )
             if failure.code != PendingBackup.underWay {
-                restoreFailure = (restore.id, AgentFailure(of: failure))
+                restoreFailure = (restore.id, AgentFailure(failure))
             } else if earlier?.command == restore.id {
                 // It stays visible during the next attempt.
                 restoreFailure = earlier
@@ -141,15 +141,15 @@ extension EtcdAgent {
     private func tried(_ command: OperatorCommand, _ view: MembershipView) async throws -> LeaderStep {
         do {
             if let fault = try await dependencies.backups.fault(of: command.restore ?? "") {
-                return .refuseRestore(command, AgentFailure(of: fault))
+                return .refuseRestore(command, AgentFailure(fault))
             }
             let (backup, commands) = (command.restore ?? "", view.record.commands)
             if let mismatch = try await dependencies.backups.mismatch(of: backup, with: command.digest, commands) {
-                return .refuseRestore(command, AgentFailure(of: mismatch))
+                return .refuseRestore(command, AgentFailure(mismatch))
             }
         } catch let failure as Failure where failure.kind == .permanent {
             // If no member is healthy, nothing is lost by going on: the founder tests the backup before restoring it.
-            guard view.healthyVoters.isEmpty else { return .refuseRestore(command, AgentFailure(of: failure)) }
+            guard view.healthyVoters.isEmpty else { return .refuseRestore(command, AgentFailure(failure)) }
         }
         try await keepLast(of: view, before: command)
         return .beginRestore(try await completed(command, view))

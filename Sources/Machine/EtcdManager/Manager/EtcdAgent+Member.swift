@@ -152,11 +152,11 @@ extension EtcdAgent {
         if serves { report.unhealthyPeers = await unhealthyPeers(round) }
         if let damage = note.damage, observation.hasData {
             report.data = .lost
-            report.trouble = AgentFailure(of: trouble(round).damaged(damage))
+            report.trouble = AgentFailure(trouble(round).damaged(damage))
         } else if observation.isRunning {
             let room = try? await dependencies.host.room()
             report.trouble = watch.look(room, status, trouble(round), exits: exits, at: dependencies.now()).map {
-                AgentFailure(of: $0)
+                AgentFailure($0)
             }
         }
         return report

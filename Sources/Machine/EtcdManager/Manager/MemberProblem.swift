@@ -112,10 +112,3 @@ struct MemberProblem: Sendable {
 
     private func text(_ bytes: Int64) -> String { BackupTable.size(bytes) }
 }
-
-extension AgentFailure {
-    /// Creates the form that reports use.
-    init(of failure: Failure) {
-        self.init(code: failure.code, message: failure.chain, hint: failure.hint ?? "")
-    }
-}

@@ -34,7 +34,7 @@ struct OperatorTasksBuilder: NodeBuilder {
             return image
         case var filesystem as FilesystemTask where entry.isVolumeMount:
             // A cloud's disks come with the machine, but those of an enrolled host may hold raw data.
-            filesystem.mayHoldNoise = config.facts.launching != .byEnrollment
+            filesystem.mayHoldNoise = config.facts.launching.providesDisks
             filesystem.after += config.volumePackages.map { .package($0) }
             return filesystem
         case let task: return task

@@ -144,3 +144,8 @@ extension InstanceGroupSpec: SpecObject {
         fields.remedy = UnsupportedFields.pendingRemedy
     }
 }
+
+extension Launching {
+    /// How many machines a group may have without a change of its spec.
+    package func capacity(of group: InstanceGroupSpec) -> Int? { launchesSuccessors ? group.maxSize : group.minSize }
+}

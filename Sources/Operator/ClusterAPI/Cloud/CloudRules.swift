@@ -69,7 +69,7 @@ extension CloudRules {
     package func complete(_ spec: inout ClusterSpec, with defaults: PublishedDefaults) {}
     package func complete(_ spec: inout InstanceGroupSpec) {}
     package func architecture(of spec: InstanceGroupSpec) -> Architecture? {
-        facts.launching == .byEnrollment ? nil : facts.launching == .onThisHost ? .current : .amd64
+        facts.launching.architecture
     }
     package func problems(of member: EtcdMemberSpec, at path: SpecPath) -> [SpecProblem] { [] }
     package func warnings(in check: ClusterCheck) -> [SpecProblem] { [] }

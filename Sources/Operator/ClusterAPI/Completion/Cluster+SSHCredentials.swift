@@ -13,7 +13,7 @@ extension Cluster {
     private func problem(of credential: SSHCredential, first: SSHCredential, in cloud: any CloudRules) -> SpecProblem? {
         guard cloud.has(.sshKey) else {
             let reason =
-                cloud.facts.launching == .byEnrollment
+                !cloud.facts.launching.providesMachines
                 ? "bare-metal machines keep their own SSH keys" : "machines of \(cloud.title) do not run SSH"
             return SpecProblem.unsupported(SpecPath("kind"), reason, remedy: "remove it")
         }

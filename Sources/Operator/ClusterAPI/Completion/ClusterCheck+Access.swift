@@ -5,7 +5,7 @@ extension ClusterCheck {
     /// Access restrictions, which a cloud without a firewall cannot enforce.
     func accessProblems() -> [SpecProblem] {
         guard !rules.has(.firewall) else { return [] }
-        let owner = rules.facts.launching == .byEnrollment ? "your own" : "this host's"
+        let owner = !rules.facts.launching.providesMachines ? "your own" : "this host's"
         return accessSources.filter { !["0.0.0.0/0", "::/0"].contains($0.source) }.map { source, path in
             SpecProblem.unsupported(
                 path,

@@ -90,7 +90,7 @@ extension ResolvedCluster {
     /// As ``Cluster/maintainedZone``; control planes that are launched with tickets cannot call their cloud, so an update keeps its zone.
     package var maintainedZone: String? {
         if takeover?.needsInternalName == true { return cluster.spec.dnsZone }
-        return facts.launching == .withTickets && cluster.dnsServer == nil ? nil : cluster.maintainedZone
+        return facts.launching.issuesTickets && cluster.dnsServer == nil ? nil : cluster.maintainedZone
     }
 }
 

@@ -66,7 +66,7 @@ extension ClusterCheck {
         let reserved = 5
         let specs = groups.map { $0.completed(in: cluster, by: rules).spec }
         func size(_ group: InstanceGroupSpec) -> Int {
-            (rules.facts.launching == .byGroups ? group.maxSize : group.minSize) ?? 0
+            rules.facts.launching.capacity(of: group) ?? 0
         }
         func warning(_ range: IPv4CIDR?, _ machines: Int, at path: SpecPath) -> SpecProblem? {
             guard let range, machines > 0, UInt64(machines + 1 + reserved) > range.count else { return nil }

@@ -25,7 +25,7 @@ struct ControlPlaneCheck {
     func problems() -> [SpecProblem] {
         let top = SpecPath()
         var problems = missingRole()
-        if !sizes.isEmpty, machineCount == 0, rules.facts.launching == .byEnrollment {
+        if !sizes.isEmpty, machineCount == 0, !rules.facts.launching.providesMachines {
             problems.append(
                 SpecProblem(
                     top,
@@ -170,7 +170,7 @@ extension ResolvedCluster {
 
     /// The names of the groups of the size 0 whose members stay in etcd.
     package var parkedGroups: [String] {
-        guard facts.launching != .byEnrollment else { return [] }
+        guard facts.launching.providesMachines else { return [] }
         let named = Set(etcd.etcdMembers.map(\.instanceGroup))
         return groups.filter { $0.spec.maxSize == 0 && named.contains($0.metadata.name) }.map(\.metadata.name)
     }

@@ -24,7 +24,7 @@ extension ResolvedCluster {
     package var schedulingOffer: [String] {
         func hasMachines(_ role: InstanceRole) -> Bool {
             groups.contains { group in
-                let size = facts.launching == .byGroups ? group.spec.maxSize : group.spec.minSize
+                let size = facts.launching.capacity(of: group.spec)
                 return group.spec.role.role == role && (size != 0 || !machines(of: group).isEmpty)
             }
         }

@@ -29,11 +29,11 @@ extension InstanceGroup {
         guard let statedArchitectures else {
             return [SpecProblem(Self.architecturesPath, "is not a list of architectures", remedy: "use amd64 or arm64")]
         }
-        if cloud.launching == .onThisHost, statedArchitectures != [.current] {
+        if cloud.launching.sharesThisHost, statedArchitectures != [.current] {
             let reason = "must be \(Architecture.current), since the machines run on this host"
             return [SpecProblem.unsupported(Self.architecturesPath, reason, remedy: "remove it")]
         }
-        guard statedArchitectures.count > 1, cloud.launching != .byEnrollment else { return [] }
+        guard statedArchitectures.count > 1, cloud.launching.architecture != nil else { return [] }
         let reason = "names two architectures, but the group's machines have one image"
         return [SpecProblem(Self.architecturesPath, reason, remedy: "use a group for each")]
     }
@@ -55,7 +55,7 @@ extension CloudRules {
     /// The architecture of a group's new machines, as far as its spec tells.
     package func declaredArchitecture(of group: InstanceGroup) -> Architecture {
         group.statedArchitectures?.first ?? architecture(of: group.spec)
-            ?? (facts.launching == .byEnrollment ? .current : .amd64)
+            ?? facts.launching.architecture ?? .current
     }
 }
 

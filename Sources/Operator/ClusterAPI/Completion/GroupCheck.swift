@@ -72,7 +72,7 @@ package struct GroupCheck {
     }
 
     private func userDataProblems() -> [SpecProblem] {
-        let parts = rules.facts.launching == .byEnrollment ? [] : group.spec.additionalUserData
+        let parts = !rules.facts.launching.providesMachines ? [] : group.spec.additionalUserData
         return parts.enumerated().flatMap {
             $1.problems(after: parts[..<$0], at: spec.key("additionalUserData").index($0))
         }

@@ -27,7 +27,7 @@ extension ClusterSpec {
 
 /// The checks of the fields that decide who answers on the nodes' own addresses.
 extension ClusterCheck {
-    private var isEnrolled: Bool { rules.facts.launching == .byEnrollment }
+    private var isEnrolled: Bool { rules.facts.launching.keepsAddresses }
     private var balancerPath: SpecPath { SpecPath("spec", "nodeLoadBalancer", "enabled") }
 
     func nodePortProblems() -> [SpecProblem] { [apiPortProblem, balancerProblem].compactMap(\.self) }

@@ -25,7 +25,7 @@ package struct PublishedDefaults: Sendable, Equatable {
         var defaults = Self()
         defaults.encryptsSecrets = true
         defaults.drainsOnNotice = true
-        defaults.pinsLocalClaims = cloud.launching == .byGroups
+        defaults.pinsLocalClaims = cloud.launching.launchesSuccessors
         return defaults
     }
 }

@@ -151,13 +151,15 @@ public struct ResolvedCluster: Sendable, Equatable {
     /// All declared or enrolled machines, sorted by group.
     public var machines: [ResolvedMachine] { groups.flatMap(machines(of:)) }
 
+    package var launching: Launching { facts.launching }
+
     /// The machines of a group, distributed over its subnets in turn.
     public func machines(of group: InstanceGroup) -> [ResolvedMachine] {
         let (name, role) = (group.metadata.name, group.spec.role.role)
-        if facts.launching == .byEnrollment {
+        if launching.roster == .enrollment {
             return hosts.filter { $0.group == name }.map { ResolvedMachine(name: $0.name, group: name, role: role) }
         }
-        if facts.launching == .byGroups {
+        if launching.roster == .cloud {
             return instances.filter { $1 == name }.keys.sorted().map {
                 ResolvedMachine(name: $0, group: name, role: role)
             }
@@ -172,7 +174,7 @@ public struct ResolvedCluster: Sendable, Equatable {
 
     /// The names of the groups in which fewer machines are enrolled than their `minSize`.
     public var incompleteGroups: [String] {
-        groups.filter { facts.launching != .byGroups && machines(of: $0).count < $0.spec.minSize ?? 0 }.map(
+        groups.filter { !launching.launchesSuccessors && machines(of: $0).count < $0.spec.minSize ?? 0 }.map(
             \.metadata.name
         )
     }

@@ -46,7 +46,7 @@ package struct ArchitectureSurvey {
         if let stated = group.statedArchitectures { return stated }
         if let found = images[group.spec.image ?? ""] ?? cluster.rules.architecture(of: group.spec) { return [found] }
         var known = published
-        if cluster.facts.launching == .byEnrollment {
+        if cluster.launching.architecture == nil {
             guard running.isEmpty else { return running }
             // An empty group brings no files of a further architecture into the cluster.
             known += Architecture.allCases.filter { kind in
@@ -77,7 +77,7 @@ package struct PublishedArchitectures {
     /// A cluster's declared groups for another store, which knows nothing of the machines that were enrolled here.
     package func groupsStatingArchitectures(of cluster: ResolvedCluster) async throws -> [InstanceGroup] {
         var (declared, known) = (try await repository.groups(of: cluster.name), await withArchitectures(cluster))
-        guard cluster.facts.launching == .byEnrollment, known.architectures != [.amd64] else { return declared }
+        guard cluster.launching.architecture == nil, known.architectures != [.amd64] else { return declared }
         for index in declared.indices {
             let names = known.architectures(of: declared[index]).map(\.rawValue).joined(separator: ",")
             declared[index].metadata.annotations[InstanceGroup.architecturesAnnotation] = names

@@ -2,6 +2,17 @@
 package import ClusterAPI
 
 extension AssetLock {
+    /// nodeup and protokube for every architecture, by their names.
+    var agents: [String: Entry] {
+        let entries = assets.filter { ["nodeup", "protokube"].contains($0.name.split(separator: "/").last) }
+        return Dictionary(entries.map { ($0.name, $0) }) { first, _ in first }
+    }
+
+    /// Whether another lock has the same agents, for the architectures that both have.
+    package func hasAgents(of other: AssetLock) -> Bool {
+        other.agents.allSatisfy { name, entry in agents[name]?.sha256 ?? entry.sha256 == entry.sha256 }
+    }
+
     /// This lock of an earlier generation, with the current files for the architectures that machines have got since.
     ///
     /// - Throws: ``CommandFailure`` if those are of other releases.

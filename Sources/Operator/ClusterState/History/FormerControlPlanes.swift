@@ -17,7 +17,7 @@ package struct FormerControlPlanes {
     ///
     /// - Throws: ``CommandFailure`` if a group of workers is to get such a name, and with it those objects; `StoreError`.
     package func groups(over inForce: CurrentConfiguration?) async throws -> [String] {
-        guard cluster.facts.launching != .onThisHost, let inForce else { return [] }
+        guard !cluster.launching.sharesThisHost, let inForce else { return [] }
         let published = PublishedNodeConfigs(store: store, layout: ClusterLayout(clusterName: cluster.name))
         let earlier = try await published.newest(besides: Set(inForce.nodes.keys))
         let all = inForce.nodes.merging(earlier) { current, _ in current }.filter { $0.value.role == .controlPlane }

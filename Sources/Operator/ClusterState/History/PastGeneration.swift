@@ -15,6 +15,8 @@ package struct PastGeneration: Sendable {
     /// The add-ons as they were published.
     package let addons: PublishedAddons
     package private(set) var lock: AssetLock
+    /// Whether that has other agents than the generation had.
+    package private(set) var keepsAgents = false
     /// What it had where its specs are silent.
     package let defaults: PublishedDefaults?
     /// The current specs that the generation does not have, and that going back to it deletes.
@@ -51,18 +53,17 @@ package struct PastGeneration: Sendable {
         lock.assets.removeAll { $0.name == "pod-network" }
     }
 
-    /// Keeps the current nodeup and protokube, because older ones take no turns, and the oldest cannot join or report.
-    package mutating func keepAgents(of current: AssetLock) {
-        lock.assets = lock.assets.map { old in
-            current.assets.first { $0.name == old.name && [AssetInventory.agent, "protokube"].contains($0.name) } ?? old
-        }
+    /// Keeps the nodeup and the protokube of a later generation.
+    package mutating func keepAgents(of later: AssetLock) {
+        lock.assets = lock.assets.map { old in later.agents[old.name] ?? old }
+        keepsAgents = true
     }
 
     /// The message of the new generation.
     package var message: String { "revert to generation \(number)" }
 
     package func resolved(_ cluster: String, beside original: ClusterRepository) async throws -> ResolvedCluster {
-        try await Self.resolved(declared, cluster, beside: original)
+        try await Rehearsal(beside: original).resolved(declared, of: cluster)
     }
 
     /// The same without the fields that this release refuses, for whoever does not publish them again.
@@ -70,27 +71,7 @@ package struct PastGeneration: Sendable {
         _ cluster: String,
         beside original: ClusterRepository
     ) async throws -> ResolvedCluster {
-        try await ClusterResolver(in: Self.repository(of: declared, cluster, original)).resolvedToInspect(cluster)
-    }
-
-    package static func resolved(
-        _ specs: [String: [UInt8]],
-        _ cluster: String,
-        beside original: ClusterRepository
-    ) async throws -> ResolvedCluster {
-        try await repository(of: specs, cluster, original).resolved(cluster)
-    }
-
-    private static func repository(
-        of specs: [String: [UInt8]],
-        _ cluster: String,
-        _ original: ClusterRepository
-    ) async throws -> ClusterRepository {
-        let store = MemoryStore(url: original.store.url)
-        for (name, bytes) in specs {
-            try await store.write(bytes, to: StoreKey("\(cluster)/\(name)"), when: .absent)
-        }
-        return ClusterRepository(store: store, providers: original.providers)
+        try await ClusterResolver(in: Rehearsal(beside: original).repository(of: declared, cluster)).resolvedToInspect(cluster)
     }
 
     /// Decides which current specs to delete.
@@ -122,7 +103,7 @@ package struct PastGeneration: Sendable {
             }
             together[name] = object.bytes
             if !object.isRejected, !known.hasNewer(than: object, at: "\(cluster)/\(name)"),
-                (try? await Self.resolved(together, cluster, beside: repository)) != nil
+                (try? await Rehearsal(beside: repository).resolved(together, of: cluster)) != nil
             {
                 if object.writtenAfter == history.first?.number { drafts[name] = object.version }
                 continue

@@ -13,14 +13,14 @@ extension ClusterRepository {
     package func withHosts(_ cluster: ResolvedCluster) async throws -> ResolvedCluster {
         var cluster = cluster
         let addresses = MachineAddresses(store: store, layout: ClusterLayout(clusterName: cluster.name))
-        switch cluster.facts.launching {
-        case .byEnrollment: cluster.hosts = try await addresses.hosts()
-        case .byGroups:
+        switch cluster.launching.roster {
+        case .enrollment: cluster.hosts = try await addresses.hosts()
+        case .cloud:
             cluster.instances = try await addresses.groups()
             let record = try await takeover(of: cluster.name)?.record
             cluster.takeover = record?.takeover
             cluster.heritage = record.map { KopsHeritage(additions: $0.additions) }
-        case .onThisHost, .withTickets:
+        case .spec:
             let recorded = try await addresses.all()
             (cluster.addressed, cluster.recordedAddresses) = (Set(recorded.keys), recorded)
         }

@@ -113,11 +113,7 @@ package struct FollowProgress: Sendable {
             else { continue }
             if current.manifest.urgency != nil, change.yieldsToUrgency(from: old, to: new) { continue }
             let failure = change.failure(of: machine.name, in: cluster.name, generation: head, cloud: cluster.facts)
-            disruptions[machine.name] = AgentFailure(
-                code: failure.code,
-                message: failure.message,
-                hint: failure.hint ?? ""
-            )
+            disruptions[machine.name] = AgentFailure(failure)
         }
         return disruptions
     }
@@ -208,4 +204,9 @@ extension FollowProgress {
         }
         return nil
     }
+}
+
+extension AgentStatus {
+    /// Whether it waits for an operator or for the machine that tries a change first, which is no failure.
+    package var isHeld: Bool { [DisruptiveChange.code, TrialCode.waiting].contains(failure?.code) }
 }

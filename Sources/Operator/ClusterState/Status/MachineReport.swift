@@ -25,6 +25,10 @@ enum MachineReport {
             report.health?.reasons = Array(health.reasons.prefix(findingLimit))
             report.health?.warnings = Array(health.warnings.prefix(findingLimit))
         }
+        // Agents of 0.5.0 name that generation only in their words.
+        if report.featureLevel == FeatureLevel.predecessor, let words = report.failure?.hint.firstMatch(of: /revert (\d+) --name/) {
+            report.failure?.revertTo = Int(words.1)
+        }
         guard object.isFromWorker else { return report }
         guard report.agent == "nodeup", report.role != .controlPlane else { return nil }
         report.turn = nil

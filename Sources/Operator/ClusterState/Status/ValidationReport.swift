@@ -15,19 +15,23 @@ public struct ValidationReport: Sendable, Equatable {
         public var needsOperator = false
         /// The node that is not ready, if that is the problem or its cause.
         package var unreadyNode: String?
+        /// The generation to which the message advises a revert; `nil` if it does not.
+        package var revertTo: Int?
 
         package init(
             kind: String,
             name: String,
             message: String,
             needsOperator: Bool = false,
-            unreadyNode: String? = nil
+            unreadyNode: String? = nil,
+            revertTo: Int? = nil
         ) {
             self.kind = kind
             self.name = name
             self.message = message
             self.needsOperator = needsOperator
             self.unreadyNode = unreadyNode
+            self.revertTo = revertTo
         }
 
         /// The name where the kind is not shown: a bare `main` would pass for a machine.

@@ -168,10 +168,10 @@ package struct DeletionGuard: Sendable {
         }.map(\.name).sorted()
     }
 
-    private func isKept(_ volume: LocalVolume) -> Bool { cluster.launcher.deletesDisks && !volume.isDiscarded }
+    private func isKept(_ volume: LocalVolume) -> Bool { cluster.launching.providesDisks && !volume.isDiscarded }
 
     private func fate(of volume: LocalVolume) -> String {
-        guard !cluster.launcher.deletesDisks else { return "the local volume \(volume) is lost with its machine" }
+        guard !cluster.launching.providesDisks else { return "the local volume \(volume) is lost with its machine" }
         return
             "the local volume \(volume) stays \(volume.directory.map { "in \($0)" } ?? "there"), but no pod can use it"
             + " until that machine is enrolled again"
@@ -199,7 +199,7 @@ package struct DeletionGuard: Sendable {
     /// Nothing launches a successor on bare metal.
     private var lastControlPlane: CommandFailure? {
         let names = machines.map(\.name)
-        guard !isCloudOnly, !cluster.launcher.providesMachines,
+        guard !isCloudOnly, !cluster.launching.providesMachines,
             let last = machines.first(where: { $0.role == .controlPlane }),
             cluster.hosts.allSatisfy({ $0.role != .controlPlane || names.contains($0.name) })
         else { return nil }

@@ -26,7 +26,7 @@ package struct InstanceRetirement {
 
     /// Has a worker's group launch a successor, and waits for that; returns what has gone wrong.
     package func surge(within limit: Duration, progress: (String) -> Void) async throws -> String? {
-        guard cluster.launcher.launchesSuccessors, machine.role == .node, !machine.isDetached else { return nil }
+        guard cluster.launching.launchesSuccessors, machine.role == .node, !machine.isDetached else { return nil }
         let cloud = try world.cloud(named: cluster.rules.name, for: repository)
         let drain = try await drain()
         let before = try await members(in: cloud)

@@ -66,7 +66,7 @@ package struct MachineDeletion {
         // A machine can be deleted while no API server answers.
         let left = try await remains.remove(of: [machine])
         // A declared machine is created again with the same name, and takes over its Node.
-        return isDeclared && launcher.providesMachines ? [] : left
+        return isDeclared && cluster.launching.providesMachines ? [] : left
     }
 
     /// What deleting a machine means for etcd, one line for each of its members.

@@ -11,6 +11,8 @@ import Turns
 /// What the CLI does to Nodes, with its side of the ``Drain``.
 struct NodeDrain {
     static let annotation = NodeAnnotation.updateCordon
+    /// The annotation with which anybody can have a node replaced, as in kops.
+    package static let needsUpdate = "kops.k8s.io/needs-update"
     /// What to do about a pod that has not left in time.
     static let remedy = "no machine was deleted; let the pod leave, for example by relaxing its PodDisruptionBudget"
 
@@ -46,7 +48,7 @@ struct NodeDrain {
     func uncordon(_ name: String, isReplaced: Bool = false) async throws -> Int? {
         let others =
             [NodeAnnotation.reboot, TrialNode.holdAnnotation]
-            + (isReplaced ? [RolloutPlanner.needsUpdate, Trial.annotation, Trial.formerAnnotation] : [])
+            + (isReplaced ? [Self.needsUpdate, Trial.annotation, Trial.formerAnnotation] : [])
         return try await drain.takeBack(name, removing: others)
     }
 

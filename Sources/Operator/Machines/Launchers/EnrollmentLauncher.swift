@@ -6,11 +6,6 @@ import StateStore
 
 /// Launches nothing: an operator enrolls machines that exist already, and resets them when they leave.
 struct EnrollmentLauncher: Launcher {
-    let namesMachines = false
-    let providesMachines = false
-    let deletesDisks = false
-    let entersMachines = true
-    let defaultSurge = 0
     let comeback = "a machine with its data is enrolled"
 
     /// The command that adds a machine to a group.

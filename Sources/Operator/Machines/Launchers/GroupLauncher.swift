@@ -7,10 +7,6 @@ import StateStore
 
 /// Leaves the launching to groups of the cloud, whose machines all get the same user-data.
 struct GroupLauncher: Launcher {
-    let namesMachines = false
-    let launchesSuccessors = true
-    let entersMachines = false
-    let defaultSurge = 1
     let comeback = "its group has launched another machine"
 
     func machines(_ machines: [ResolvedMachine], from renderer: MachineRenderer) -> [DesiredMachine] { [] }

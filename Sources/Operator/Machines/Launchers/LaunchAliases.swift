@@ -27,13 +27,16 @@ enum LaunchAliases {
         for cluster: ResolvedCluster,
         in repository: ClusterRepository
     ) async throws -> [String: [String: String]] {
-        guard let generation, !cluster.launcher.entersMachines else { return [:] }
+        guard let generation, !cluster.launching.entersMachines else { return [:] }
         if generation.manifest.objects[objectName] != nil {
             let bytes = try await generation.object(named: objectName)
             return try JSONDecoder().decode([String: [String: String]].self, from: Data(bytes))
         }
         do {
-            guard try await generation.predatesTurns else { return [:] }
+            // Only the generations of 0.3.0 and older name no nodeup.
+            guard let name = generation.manifest.objects.keys.filter({ $0.hasPrefix("nodes/") }).min(),
+                try await NodeConfig(name, in: generation).nodeup == nil
+            else { return [:] }
             return try of(await PastGeneration(generation).resolvedToInspect(cluster.name, beside: repository))
         } catch let error where !(error is StoreError || error is CancellationError) {
             // An update has to be able to replace a damaged generation; its plan then shows the replacements.
@@ -48,7 +51,7 @@ enum LaunchAliases {
             var parts = LaunchSettings(of: group, in: cluster).parts
             let present = try LaunchDigest(hashing: parts)
             for (field, part) in formerFields { parts[part]?[field] = group.document["spec"]?[field] }
-            if cluster.launcher.launchesSuccessors {
+            if cluster.launching.launchesSuccessors {
                 let settings = cluster.cluster.spec.cloudSettings.part("cloudConfig")?.values ?? [:]
                 parts[.setting]?.merge(settings) { own, _ in own }
             }
@@ -61,15 +64,5 @@ enum LaunchAliases {
 
     static func applying(_ aliases: [String: String]?, to digest: LaunchDigest) -> LaunchDigest {
         LaunchDigest(Dictionary(uniqueKeysWithValues: digest.parts.map { ($0, aliases?["\($0) \($1)"] ?? $1) }))
-    }
-}
-
-extension Generation {
-    /// Whether kopslite 0.3.0 or older has published it, whose agents take no turns and cannot be upgraded in place.
-    var predatesTurns: Bool {
-        get async throws {
-            guard let name = manifest.objects.keys.filter({ $0.hasPrefix("nodes/") }).min() else { return false }
-            return try await NodeConfig(name, in: self).nodeup == nil
-        }
     }
 }

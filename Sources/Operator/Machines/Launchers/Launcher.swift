@@ -4,24 +4,11 @@ import Clouds
 import ClusterAPI
 import StateStore
 
-/// One of the four ways in which a cluster gets its machines.
+/// What the CLI does for one of the four ways in which a cluster gets its machines; `Launching` has their traits.
 ///
 /// Updates, rolling updates and validation ask the launcher, and never which one it is. The defaults suit a cloud without
 /// groups, in which an update launches each machine under a name that follows from the spec.
 protocol Launcher: Sendable {
-    /// Whether the spec names each machine, so that one with any other name is surplus.
-    var namesMachines: Bool { get }
-    /// Whether a machine that is missing gets launched, without an operator who provides it.
-    var providesMachines: Bool { get }
-    /// Whether a machine's disks, and so its local volumes, go when it is deleted.
-    var deletesDisks: Bool { get }
-    /// Whether a group launches a machine's successor by itself, and deletes its machines when it shrinks.
-    var launchesSuccessors: Bool { get }
-    /// Whether kopslite can run a command on a machine; if not, a machine that needs one is replaced.
-    var entersMachines: Bool { get }
-    /// How many successors a rolling update launches ahead of a drain, unless the spec says.
-    var defaultSurge: Int { get }
-
     // MARK: Launching
 
     /// Those of some machines that an update has to launch itself, with what they are launched from.
@@ -76,11 +63,6 @@ protocol Launcher: Sendable {
 }
 
 extension Launcher {
-    var namesMachines: Bool { true }
-    var providesMachines: Bool { true }
-    var deletesDisks: Bool { true }
-    var launchesSuccessors: Bool { false }
-
     func launch(
         of machines: [DesiredMachine],
         from renderer: MachineRenderer,
@@ -147,7 +129,7 @@ enum GroupWithdrawal {
 
 extension CloudFacts {
     var launcher: any Launcher {
-        switch launching {
+        switch launching.way {
         case .onThisHost: LocalLauncher()
         case .byGroups: GroupLauncher()
         case .withTickets: TicketLauncher()

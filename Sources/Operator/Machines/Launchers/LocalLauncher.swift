@@ -8,9 +8,6 @@ import StateStore
 
 /// Launches machines on this host, which puts their keys into their file systems.
 struct LocalLauncher: Launcher {
-    let entersMachines = true
-    let defaultSurge = 0
-
     func machines(_ machines: [ResolvedMachine], from renderer: MachineRenderer) throws -> [DesiredMachine] {
         try machines.map { try machine($0, from: renderer) }
     }

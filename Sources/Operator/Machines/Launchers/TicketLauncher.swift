@@ -8,8 +8,6 @@ import StateStore
 
 /// Launches each machine in a cloud without groups, with a ticket in its user-data; see <doc:0007-join-documents>.
 struct TicketLauncher: Launcher {
-    let entersMachines = false
-    let defaultSurge = 1
     let objectionToTemplates: String? = "its state would hold the tickets in the machines' user-data"
 
     func machines(_ machines: [ResolvedMachine], from renderer: MachineRenderer) throws -> [DesiredMachine] {

@@ -36,28 +36,31 @@ extension Enrollment {
             )
         }
         try await requirePlace()
-        var request = UpdateRequest(repository: repository, cluster: try await repository.resolved(cluster.name))
-        request.leavesMachines = true
-        guard try await ClusterUpdate(request, in: world).plan().isEmpty else {
+        var declared = try await repository.resolved(cluster.name)
+        guard try await planner(for: declared).plan().isEmpty else {
             throw CommandFailure(
                 "\(login.address) needs files for \(architecture), which would be published together with other changes",
                 remedy: "first review and apply those with kopslite update cluster \(cluster.name)"
             )
         }
-        request.cluster.foundArchitectures[name] =
+        declared.foundArchitectures[name] =
             cluster.machines(of: group).isEmpty ? [architecture] : Architecture.allCases
-        let update = try ClusterUpdate(request, in: world)
-        let plan = try await plan(of: update)
+        let plan = try await plan(for: declared)
         for warning in plan.lock.imageWarnings { progress("warning: \(warning)") }
-        let number = try await update.apply(plan) { _ in }
+        let number = try await UpdateApplier(of: plan) { _ in }.apply()
         progress("published generation \(number), which has the files of \(name) for \(architecture)")
         return try await generation()
     }
 
+    private func planner(for declared: ResolvedCluster) throws -> UpdatePlanner {
+        let request = UpdateRequest(repository: repository, cluster: declared)
+        return try UpdatePlanner(request.with { $0.leavesMachines = true }, in: world)
+    }
+
     /// The command that accepts doubtful digests only sees the new files once the group's spec asks for them.
-    private func plan(of update: ClusterUpdate) async throws -> UpdatePlan {
+    private func plan(for declared: ResolvedCluster) async throws -> UpdatePlan {
         do {
-            return try await update.plan()
+            return try await planner(for: declared).plan()
         } catch let failure as CommandFailure where !failure.details.isEmpty {
             let annotation = "\(InstanceGroup.architecturesAnnotation): amd64,arm64"
             let first = "first give the instance group \(group.metadata.name) the annotation \(annotation)"

@@ -39,8 +39,8 @@ public struct Enrollment: Sendable {
         in repository: ClusterRepository,
         _ world: any World
     ) throws {
-        guard cluster.facts.launching == .byEnrollment else {
-            let others = repository.providers.all.filter { $0.facts.launching == .byEnrollment }.map(\.name).joined(
+        guard !cluster.launching.providesMachines else {
+            let others = repository.providers.all.filter { !$0.facts.launching.providesMachines }.map(\.name).joined(
                 separator: " or "
             )
             throw CommandFailure(
@@ -75,11 +75,6 @@ public struct Enrollment: Sendable {
             port: login.port ?? former?.port
         )
         (self.group, self.cluster, self.repository, self.world) = (found, cluster, repository, world)
-    }
-
-    /// The command that adds a machine to a group.
-    package static func command(for group: String, of cluster: String) -> String {
-        EnrollmentLauncher.command(for: group, of: cluster)
     }
 
     /// Records the machine and returns its signed join document, which replaces any earlier one.

@@ -13,7 +13,7 @@ package struct FormerControlPlane {
     /// - Throws: ``CommandFailure`` unless the cluster is one that `init` could have made.
     package init(of cluster: ResolvedCluster) throws {
         let hosts = cluster.hosts.filter { $0.role == .controlPlane }
-        guard cluster.facts.launching == .byEnrollment, hosts.count == 1, cluster.etcd.etcdMembers.count == 1 else {
+        guard !cluster.launching.providesMachines, hosts.count == 1, cluster.etcd.etcdMembers.count == 1 else {
             throw CommandFailure(
                 "\(cluster.name) is not a cluster on bare metal with one control plane",
                 remedy: "use kopslite recover cluster \(cluster.name) --from SOURCE --state URL"

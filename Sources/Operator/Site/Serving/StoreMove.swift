@@ -176,7 +176,7 @@ package struct StoreMove {
     /// Refuses whatever would leave the cluster without a store.
     private func checkedHosts() async throws -> [EnrolledHost] {
         let cluster = try await ClusterResolver(in: source).resolvedToInspect(name)
-        guard cluster.facts.launching == .byEnrollment else {
+        guard !cluster.launching.providesMachines else {
             throw CommandFailure("only a cluster on bare metal can move", remedy: "recover others into the new store")
         }
         try await source.currentKeyring(of: name, isPreview: true)

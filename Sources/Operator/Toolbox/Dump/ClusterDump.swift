@@ -158,9 +158,8 @@ package struct ClusterDump {
     }
 
     private func addPlan(to files: inout DumpFiles) async throws {
-        var request = UpdateRequest(repository: repository, cluster: try await repository.resolved(name))
-        request.withholdsFreeText = true
-        var plan = try await ClusterUpdate(request, in: world).plan()
+        let request = UpdateRequest(repository: repository, cluster: try await repository.resolved(name))
+        var plan = try await UpdatePlanner(request.with { $0.withholdsFreeText = true }, in: world).plan()
         // The attributes of cloud objects, such as user-data, are named without their values.
         for (index, entry) in plan.changes.enumerated() where !entry.name.isEmpty {
             plan.changes[index].changes = entry.changes.map { Change($0.sign, $0.field) }
@@ -169,11 +168,12 @@ package struct ClusterDump {
     }
 
     private func addValidation(to files: inout DumpFiles) async throws {
-        let report = try await ValidationReport.validating(
+        var report = try await ValidationReport.validating(
             ClusterResolver(in: repository).resolvedToInspect(name),
             in: repository,
             world: world
         )
+        report = await RevertAdvice(for: name, in: repository, world).checked(report)
         let parts = [("problem", report.problems), ("warning", report.warnings), ("leftover", report.leftovers)]
         let lines = parts.flatMap { title, problems in problems.map { "\(title): \($0.kind) \($0.name): \($0.message)" }
         }

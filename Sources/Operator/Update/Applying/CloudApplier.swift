@@ -4,24 +4,35 @@ import Clouds
 import ClusterAPI
 import ClusterState
 import StateStore
+import CloudObjects
+import Clouds
+import ClusterAPI
+import ClusterState
+import Convergence
+import StateStore
 
-/// The part of an update that changes the cloud.
-extension ClusterUpdate {
-    /// Whether the cloud says that a template manages the cluster's resources; `false` if it cannot be asked.
-    package func isLeftToTemplate() async -> Bool {
-        let found = try? await cloud.snapshot(of: cluster.name) as? any OwnedSnapshot
-        return found?.ownership.target.map { $0 != CloudTarget.direct.name } ?? false
+/// The part of an update that changes the cloud, once the generation is published.
+struct CloudApplier: UpdatePart {
+    let context: UpdateContext
+    let plan: UpdatePlan
+    /// The generation that this update has published; `nil` if none was needed.
+    let published: Int?
+    let progress: @Sendable (String) -> Void
+
+    func apply(_ planned: DesiredCloud, with keyring: Keyring) async throws {
+        var renderer = machines(plan.lock, keyring)
+        renderer.generation = published ?? plan.standing.generation?.number
+        renderer.keys = try await machineKeys()
+        let launch = LaunchContext(store: plan.view.store, retired: Set(plan.removal.retired), isRerun: published == nil)
+        var declared = planned
+        declared.machines = try cluster.launcher.machines(cluster.machines, from: renderer)
+        declared.launch = try await cluster.launcher.launch(of: declared.machines, from: renderer, in: launch)
+        try await establish(declared, from: renderer)
+        if cluster.isParked, options.cloudTarget == nil { progress(cluster.parkingNote) }
     }
 
-    /// Applies the changes, where machines are deleted once their etcd members and their pods have left, and cleans up
-    /// after them.
-    func applyCloud(
-        _ declared: DesiredCloud,
-        from renderer: MachineRenderer,
-        _ plan: UpdatePlan,
-        _ published: Int?,
-        progress: @escaping @Sendable (String) -> Void
-    ) async throws {
+    /// Deletes machines once their etcd members and their pods have left, and cleans up after them.
+    private func establish(_ declared: DesiredCloud, from renderer: MachineRenderer) async throws {
         try await AccountPin(in: repository).noteAccount(of: cluster.name, at: plan.location)
         // Every update publishes before it creates, so whoever publishes the first generation has missed nothing.
         let cloud: any Cloud = self.cloud.trusting(published == 1 && plan.launched.isEmpty ? plan.found : nil)
@@ -29,11 +40,11 @@ extension ClusterUpdate {
             try await cloud.apply(desired, approved: plan.changes) { change in
                 progress(change.refusal.map { "warning: \($0)" } ?? change.description)
             }
-            try await recordAddresses(after: plan)
+            try await recordAddresses()
         }
         let removal = plan.removal
         let launcher = cluster.launcher
-        let due = request.defersWorkers ? plan.withoutResizing(declared) : declared
+        let due = options.defersWorkers ? plan.withoutResizing(declared) : declared
         let desired = try await launcher.equipping(due, for: plan.changes, in: cloud, from: renderer)
         let remains = MachineLeftovers(of: cluster, in: repository, world)
         if cluster.isParked, !removal.controlPlanes.isEmpty {
@@ -44,20 +55,20 @@ extension ClusterUpdate {
         var first = desired
         first.retained.formUnion(removal.retained)
         // An autoscaling group takes its machine with it, so there nothing changes before the members have left.
-        if !launcher.launchesSuccessors || removal.departures.isEmpty || removal.retained.isEmpty {
+        if !cluster.launching.launchesSuccessors || removal.departures.isEmpty || removal.retained.isEmpty {
             try await apply(first)
         }
         if !removal.departures.isEmpty, !removal.retained.isEmpty {
             try await MemberRemovalWait(
                 clusterName: cluster.name,
                 store: store,
-                clock: clock,
+                clock: world.clock,
                 resume: commands.resume,
                 progress: progress
             )
             .run(removal.departures)
         }
-        let drained = drainedFirst(in: removal)
+        let drained = plan.drainedFirst
         try await plan.deletionGuard.drain(removal.drained.filter { !drained.contains($0) }, progress: progress)
         for machine in removal.retired {
             progress("delete machine \(machine)")
@@ -78,12 +89,27 @@ extension ClusterUpdate {
         }
     }
 
-    /// Where API servers share no address, control planes are drained before the generation without their etcd members
-    /// is published.
-    ///
-    /// Their kubelets know only their own API servers, which end with those members.
-    func drainedFirst(in removal: MachineRemoval) -> [String] {
-        guard cluster.facts.apiAddress == .perMachine, !removal.departures.isEmpty else { return [] }
-        return removal.drained.filter(removal.controlPlanes.contains)
+    /// Keys for the machines that a plan may launch.
+    private func machineKeys() async throws -> [String: MachineKey] {
+        let names = Set(plan.changes.map(\.name))
+        let machines = cluster.machines.filter { names.contains($0.name) }
+        guard !machines.isEmpty else { return [:] }
+        let issuer = try await MachineKeyIssuer(repository.secrets(of: cluster.name), now: now)
+        return try Dictionary(uniqueKeysWithValues: machines.map { ($0.name, try issuer.key(of: $0)) })
+    }
+
+    /// Records the addresses that the cloud has given to machines, and forgets those of machines that are deleted.
+    private func recordAddresses() async throws {
+        guard plan.changes.contains(where: { [LaunchedMachine.kind, PlanEntry.addressesKind].contains($0.kind) }) else {
+            return
+        }
+        let launched = try await cloud.inventory(of: cluster.name).machines
+        try await MachineAddresses(store: store, layout: layout).change { known in
+            for machine in plan.removal.machines + cluster.absentTwins(beside: Set(launched.map(\.name))) {
+                known[machine] = nil
+            }
+            let leaving = plan.removal.controlPlanes
+            for machine in launched where !leaving.contains(machine.name) { known[machine.name] = machine.address }
+        }
     }
 }

@@ -10,105 +10,50 @@ import HTTP
 import NodeBuilders
 import StateStore
 import Turns
+import CloudObjects
+import ClusterAPI
+import ClusterState
+import Core
+import StateStore
+import CloudObjects
+import ClusterAPI
+import ClusterState
+import Convergence
+import Foundation
+import StateStore
+import Clouds
+import ClusterAPI
+import ClusterState
+import Core
+import Foundation
+import StateStore
 
-/// Updates a cluster to match its specs: keys, a generation for its nodes, and machines.
+/// Makes the changes of a plan, and reports each one.
 ///
 /// Keys come first, since the generation contains their certificates, and machines last, since they read the
 /// generation.
-public struct ClusterUpdate: Sendable {
-    package private(set) var request: UpdateRequest
-    let cloud: any Cloud
-    let world: any World
-    /// One time for everything that the update writes.
-    let now: Date
-    /// The add-ons of the next generation, once they have been read.
-    private(set) var addons = ResolvedAddons()
+package struct UpdateApplier: UpdatePart {
     /// Whether machines are told of a new generation at once.
     var ringsDoorbell = true
+    /// The plan's, but with the store as it is.
+    let context: UpdateContext
+    private let plan: UpdatePlan
+    private let progress: @Sendable (String) -> Void
 
-    /// Prepares an update without reading anything; throws if the cluster's cloud is not supported.
-    public init(_ request: UpdateRequest, in world: any World) throws {
-        self.request = request
-        self.world = world
-        cloud = try world.cloud(for: request)
-        now = world.now
+    package init(of plan: UpdatePlan, progress: @escaping @Sendable (String) -> Void) {
+        var context = plan.context
+        context.repository = plan.request.repository
+        self.context = context
+        self.plan = plan
+        self.progress = progress
     }
 
-    /// The changes, without making any; throws if the request expects another plan.
-    public func plan() async throws -> UpdatePlan {
-        // Before the cloud is called, since no credentials would help.
-        try repository.requireStore(for: cluster.rules)
-        try await refuseDuringTakeover()
-        let found: (any CloudSnapshot)? = request.leavesMachines ? nil : try await cloud.snapshot(of: cluster.name)
-        try await AccountPin(in: repository).refuseOtherAccount(of: cluster.name) { await found?.location()?.account }
-        if let inventory = found?.inventory {
-            for group in cluster.groups {
-                try UnsupportedImage.refuse(group.spec.image ?? "", ofNew: group, in: cluster, beside: inventory)
-            }
-        }
-        let view = try await repository.pinned(cluster.name)
-        try await request.recovered?.require(in: view, of: cluster.name)
-        let update = preferring(found?.inventory.machines ?? [])
-        var planned = try await update.reading(view).plan(beside: found)
-        if cluster.takeover != nil, update.cluster.takeover == nil { planned.changes.append(.endOfTakeover) }
-        if let expected = request.expectedPlan { try planned.require(digest: expected) }
-        return planned
-    }
-
-    /// Makes the changes of a plan, reports each one, and returns the number of the generation that has them.
+    /// Returns the number of the generation that has the changes.
     @discardableResult
-    public func apply(_ plan: UpdatePlan, progress: @escaping @Sendable (String) -> Void) async throws -> Int {
-        let generation = try await preferring(plan.launched).including(plan.addons).knowing(
-            plan.architectures,
-            plan.launchAliases
-        )
-        .keeping(plan.defaults, formerControlPlanes: plan.formerControlPlaneGroups)
-        .carryOut(plan, progress: progress)
-        if plan.changes.contains(.endOfTakeover) { try await repository.finishTakeover(of: cluster.name) }
-        return generation
-    }
-
-    private func preferring(_ launched: [CloudInventory.Machine]) -> ClusterUpdate {
-        var update = self
-        update.request.cluster = cluster.preferring(launched.map(\.name))
-        if endsTakeover(beside: launched) { update.request.cluster.takeover = nil }
-        return update
-    }
-
-    private func reading(_ view: ClusterRepository) -> ClusterUpdate {
-        var update = self
-        update.request.repository = view
-        return update
-    }
-
-    /// This update with some add-ons, whose needs then are the cluster's.
-    func including(_ addons: ResolvedAddons) -> ClusterUpdate {
-        var update = self
-        update.addons = addons
-        update.request.cluster.addonNeeds = addons.needs
-        return update
-    }
-
-    /// This update with the architectures and the launch aliases of each instance group.
-    func knowing(_ architectures: [String: [Architecture]], _ aliases: [String: [String: String]]) -> ClusterUpdate {
-        var update = self
-        update.request.cluster.launchAliases = aliases
-        update.request.cluster.foundArchitectures = architectures
-        return update
-    }
-
-    /// This update with what earlier generations have decided.
-    func keeping(_ defaults: PublishedDefaults, formerControlPlanes groups: [String]) -> ClusterUpdate {
-        var update = self
-        update.request.cluster = cluster.keeping(defaults)
-        update.request.cluster.formerControlPlaneGroups = groups
-        return update
-    }
-
-    private func carryOut(_ plan: UpdatePlan, progress: @escaping @Sendable (String) -> Void) async throws -> Int {
+    package func apply() async throws -> Int {
         for line in try await plan.deletionGuard.require(progress: progress) { progress("warning: \(line)") }
         try await plan.removal.parking.backUp(cluster.name, beside: plan.board, in: store, world, progress: progress)
-        try await plan.deletionGuard.drain(drainedFirst(in: plan.removal), progress: progress)
+        try await plan.deletionGuard.drain(plan.drainedFirst, progress: progress)
         try await confirmStore()
         if let edit = request.edit {
             try await edit.changes.apply(in: plan.view.store)
@@ -123,60 +68,105 @@ public struct ClusterUpdate: Sendable {
         if try await provisioner.keyring()?.isRecovering == true {
             try await repository.currentKeyring(of: cluster.name)
         }
-        let checked = reading(plan.view)
-        let keyring = try await checked.provisioner.create()
-        let desired = try await checked.completed(plan, keyring)
-        try await uploadAgents(of: plan, progress: progress)
+        let keyring = try await checkedProvisioner.create()
+        let desired = try await desired(with: keyring)
+        try await uploadAgents()
         let replaced = try? await plan.view.generations(of: cluster.name).head()?.head.generation
-        let zone =
-            plan.changes.contains { $0.kind == PlanEntry.dnsRecordsKind }
-            ? await checked.abandonedZone(by: desired.objects) : nil
-        let published = try await publish(desired.objects, over: plan.standing, keyring)
+        let generation = GenerationChange(context: plan.context, objects: desired.objects, standing: plan.standing)
+        let zone = plan.changes.contains { $0.kind == PlanEntry.dnsRecordsKind } ? await generation.abandonedZone() : nil
+        let published = try await publish(generation, with: keyring)
         if let published { progress("publish generation \(published)") }
         let machineCount = Set(plan.board.reports.map(\.instance)).count
         // With Terraform, the cloud changes later.
-        let isNews = published != nil && machineCount > 0 && request.cloudTarget == nil
-        let doorbell = ringsDoorbell && isNews ? DoorbellRing(through: kubeAPI) : nil
+        let isNews = published != nil && machineCount > 0 && options.cloudTarget == nil
+        let doorbell = ringsDoorbell && isNews ? DoorbellRing { try await kubeAPI() } : nil
         if published != nil { try await request.held.renewDrafts(in: store) }
         if let zone { progress(await zone.clear() ?? "delete dns-records/\(zone.names.zone)") }
-        if request.acceptsRollback {
+        if options.acceptsRollback {
             let accepted = try await repository.superseded(in: cluster.name).values
             try await repository.remember(of: cluster.name) { $0.superseded.subtract(accepted) }
         }
-        if let warning = await keepRecoveryCopy(after: plan, published: published) { progress("warning: \(warning)") }
+        let head = published ?? plan.standing.place.number
+        await keepRecoveryCopy(of: head)
         await ChangeMarker(store: store, layout: layout).touch()
         // If publishing fails, the specs must not change either.
         try await request.past?.declare(cluster.name, over: replaced, in: repository)
         for loss in request.past?.losses ?? [] { progress("delete \(loss.resource): it \(loss.notes.joined())") }
-        let head = published ?? plan.standing.place.number
-        let bell = Doorbell(generation: head, machines: machineCount)
-        if request.leavesMachines || !plan.removal.spared.isEmpty {
-            await doorbell?.ring(bell)
-            return head
+        if !options.leavesMachines, plan.removal.spared.isEmpty {
+            try await CloudApplier(context: context, plan: plan, published: published, progress: progress)
+                .apply(desired.cloud, with: keyring)
         }
-        var cloud = desired.cloud
-        var renderer = machines(plan.lock, keyring)
-        renderer.generation = published ?? plan.standing.generation?.number
-        renderer.keys = try await machineKeys(for: plan)
-        let context = LaunchContext(store: checked.store, retired: Set(plan.removal.retired), isRerun: published == nil)
-        cloud.machines = try cluster.launcher.machines(cluster.machines, from: renderer)
-        cloud.launch = try await cluster.launcher.launch(of: cloud.machines, from: renderer, in: context)
-        try await applyCloud(cloud, from: renderer, plan, published, progress: progress)
         // Only now, since the generation may need a new port or permission.
-        await doorbell?.ring(bell)
-        if cluster.isParked, request.cloudTarget == nil { progress(cluster.parkingNote) }
+        await doorbell?.ring(Doorbell(generation: head, machines: machineCount))
+        if plan.changes.contains(.endOfTakeover) { try await repository.finishTakeover(of: cluster.name) }
         return head
     }
 
-    package var cluster: ResolvedCluster { request.cluster }
-    package var repository: ClusterRepository { request.repository }
-    var store: any StateStore { repository.store }
-    var clock: any Clock<Duration> { world.clock }
-    var kubeAPI: @Sendable () async throws -> any KubernetesAPI {
-        { try await world.kubeAPI(of: cluster, in: repository) }
+    /// Does what is due even if the plan is empty.
+    package func confirm() async throws {
+        try await confirmStore()
+        await keepRecoveryCopy(of: plan.standing.place.number)
     }
-    var layout: ClusterLayout { ClusterLayout(clusterName: cluster.name) }
-    var provisioner: KeyProvisioner {
-        KeyProvisioner(repository: repository, cluster: cluster, now: now)
+
+    /// Probes the store if it has no marker, and accepts it as it is if the request says so.
+    private func confirmStore() async throws {
+        let marker = try await StoreMarker.ensure(in: store, now: now)
+        try await repository.changeSightings(of: cluster.name) {
+            if options.acceptsRollback { $0 = Sightings(accepted: Int(now.timeIntervalSince1970 * 1000)) }
+            $0.markers[store.url] = marker.sha256
+        }
+    }
+
+    /// Writes a generation's ``RecoveryCopy`` if it has none.
+    private func keepRecoveryCopy(of head: Int) async {
+        let warning = await RecoveryCopy(of: cluster.name, in: repository).renew(unlessOf: head, now: now)
+        if let warning { progress("warning: \(warning)") }
+    }
+
+    private var checkedProvisioner: KeyProvisioner { KeyProvisioner(repository: plan.view, cluster: cluster, now: now) }
+
+    /// What the plan desires, with the keys that have been created since.
+    private func desired(with keyring: Keyring) async throws -> DesiredState {
+        guard !plan.missing.isEmpty else { return plan.desired }
+        // Somebody else may have been faster to fill the place of a missing key.
+        if !options.acceptsRollback, let failure = try await ReplayCheck(commands, in: plan.view).superseded() {
+            throw failure
+        }
+        let secrets = try await checkedProvisioner.secrets(keyring)
+        let declared = plan.desired.objects.filter { $0.key.hasPrefix("spec/") }
+        let inForce = await CurrentConfiguration(of: cluster.name, in: plan.view)
+        return try await DesiredStateRenderer(context: plan.context, lock: plan.lock, addons: plan.addons, standing: plan.standing)
+            .render(declared, secrets, over: inForce)
+    }
+
+    private func uploadAgents() async throws {
+        for entry in plan.lock.assets where plan.changes.contains(.upload(of: entry.name)) {
+            try await StoredAgents(store: store, layout: layout).write(entry.installed(in: world), of: entry.asset)
+            progress(PlanEntry.upload(of: entry.name).description)
+        }
+    }
+
+    /// Publishes a generation if anything has changed, and returns its number.
+    private func publish(_ generation: GenerationChange, with keyring: Keyring) async throws -> Int? {
+        guard try await generation.entry(with: keyring) != nil else { return nil }
+        if let key = keyring.signing.first, keyring.signing.allSatisfy({ $0.trusted.isExpired(at: now) }) {
+            throw GenerationError.keyExpired(cluster: cluster.name, key: key.id, notAfter: key.notAfter)
+        }
+        var writer = GenerationWriter(store: store, keyring: keyring, author: world.author)
+        writer.lifetime = cluster.cluster.generationLifetime
+        var message = try await generation.message(with: keyring)
+        if options.isUrgent {
+            writer.urgency = UrgentPublication.urgency(of: cluster)
+            message += " (urgent)"
+        }
+        writer.supportedSince = try await AgentHistory.supportedSince(after: plan.standing, beside: plan.outdatedAgents)
+        writer.skipsSettingsCheck = options.skipsSettingsCheck
+        if options.skipsSettingsCheck { message += " (without preflight)" }
+        var place = plan.standing.place
+        // The history starts again, instead of ending at a generation that is missing.
+        if request.isRecovery { place.manifest = nil }
+        let published = try await writer.publish(objects: generation.objects, over: place, message: message, now: now)
+        try await repository.remember(published.manifest)
+        return published.manifest.generation
     }
 }

@@ -64,7 +64,7 @@ package struct PlanSummary {
 
     /// The machines that the groups lack.
     private var created: Int {
-        guard cluster.launcher.providesMachines else { return 0 }
+        guard cluster.launching.providesMachines else { return 0 }
         let staying = plan.launched.filter { !plan.removal.machines.contains($0.name) }
         return cluster.groups.reduce(0) { (sum: Int, group: InstanceGroup) -> Int in
             let present = staying.count { $0.instanceGroup == group.metadata.name }

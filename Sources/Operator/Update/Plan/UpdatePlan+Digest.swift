@@ -32,7 +32,7 @@ extension UpdatePlan {
         let disruptions: [String] = rollout?.groups.flatMap(\.disruptions).sorted() ?? []
         var circumstances: [String: String] = [
             "store": desired.cloud.store,
-            "scope": scope,
+            "scope": request.options.scope,
             "replaced generation": "\(standing.place.number) \(standing.place.manifest ?? "")",
             "removed machines": removal.machines.joined(separator: " "),
             "order": removal.order.joined(separator: "\n"),
@@ -53,13 +53,5 @@ extension RolloutPlan.Group {
         }
         let deleted: [String] = (spares + surplus + outdatedWarmed).map { "delete \($0)" }
         return updated + deleted
-    }
-}
-
-extension UpdateRequest {
-    /// The options with which the same changes have another effect.
-    var scope: String {
-        let target: String = leavesMachines ? "store" : cloudTarget.map { "\($0)" } ?? "direct"
-        return "\(target), defers workers: \(defersWorkers), accepts rollback: \(acceptsRollback)"
     }
 }

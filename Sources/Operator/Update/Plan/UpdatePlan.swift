@@ -11,26 +11,23 @@ public struct UpdatePlan {
     public package(set) var changes: [PlanEntry]
     /// The downloads that pass only because the request accepts new digests, each with the reason for doubt.
     public let acceptedDigests: [String]
-    /// What an operator should know about the add-ons.
-    package let addonWarnings: [String]
+    /// What an operator should know about the add-ons, the releases and the downloads.
+    let warnings: [String]
+    /// The cluster with all that was found out about it, and the store as it was checked.
+    let context: UpdateContext
     let addons: ResolvedAddons
     /// The keys and secrets still to create, such as `keyset/etcd-clients-ca`.
     let missing: [String]
     /// Every download.
     let lock: AssetLock
-    /// The architectures that they are for, by instance group.
-    let architectures: [String: [Architecture]]
-    let launchAliases: [String: [String: String]]
-    let defaults: PublishedDefaults
-    let formerControlPlaneGroups: [String]
     /// What the next generation replaces; if somebody else has replaced it since, nothing is published.
     let standing: GenerationHealth
     /// The machines' reports when the plan was made.
     let board: StatusBoard
-    /// The store as it was checked; whatever else goes into the generation has to be read here.
-    let view: ClusterRepository
+    /// The machines that only an urgent update gets past.
+    let outdatedAgents: OutdatedAgents
     /// The objects for nodes and the resources in the cloud, as far as they do not depend on missing keys.
-    package let desired: (objects: [String: [UInt8]], cloud: DesiredCloud)
+    package let desired: DesiredState
     package let removal: MachineRemoval
     let deletionGuard: DeletionGuard
     /// What that rule has found when the plan was made.
@@ -39,11 +36,12 @@ public struct UpdatePlan {
     package let found: (any CloudSnapshot)?
     /// The account and region that the changes are for; `nil` if the cloud has none.
     public let location: CloudLocation?
-    /// The request's ``UpdateRequest/scope``.
-    let scope: String
     /// The rolling update that is approved together with the changes; `nil` if none follows them.
     var rollout: RolloutPlan?
 
+    package var request: UpdateRequest { context.request }
+    /// Whatever else goes into the generation has to be read here.
+    var view: ClusterRepository { context.repository }
     /// The machines that exist.
     var launched: [CloudInventory.Machine] { found?.inventory.machines ?? [] }
 
@@ -69,6 +67,15 @@ public struct UpdatePlan {
             .joined(separator: "\n\n")
     }
 
+    /// Where API servers share no address, control planes are drained before the generation without their etcd members
+    /// is published.
+    ///
+    /// Their kubelets know only their own API servers, which end with those members.
+    var drainedFirst: [String] {
+        guard context.cluster.facts.apiAddress == .perMachine, !removal.departures.isEmpty else { return [] }
+        return removal.drained.filter(removal.controlPlanes.contains)
+    }
+
     /// The resources with the same workers as now.
     func withoutResizing(_ desired: DesiredCloud) -> DesiredCloud {
         let existing = Set(launched.map(\.name))
@@ -84,6 +91,9 @@ extension PlanEntry {
     static let generationKind = "generation"
     static let dnsRecordsKind = "dns-records"
     static let addressesKind = "addresses"
+    static let endOfTakeover = PlanEntry(.modify, "takeover", notes: ["it ends, since no worker of kops is left"])
+
+    static func upload(of agent: String) -> PlanEntry { PlanEntry(.create, "agent", agent) }
 }
 
 extension [PlanEntry] {

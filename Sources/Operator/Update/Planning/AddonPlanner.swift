@@ -7,14 +7,22 @@ import ClusterState
 import Core
 import KubeAPI
 import StateStore
+import Addons
+import ClusterAPI
+import ClusterState
+import Core
+import KubeAPI
+import StateStore
 
-extension ClusterUpdate {
+/// Chooses the add-ons of the next generation, and checks them against those that run.
+struct AddonPlanner: UpdatePart {
+    let context: UpdateContext
+    let stored: StoredCluster
+
+    private var standing: GenerationHealth { stored.standing }
+
     /// The add-ons of the next generation, given the ID of the account in the cloud if that is known.
-    func resolveAddons(
-        over standing: GenerationHealth,
-        account: String?,
-        beside snapshot: (any CloudSnapshot)?
-    ) async throws -> ResolvedAddons {
+    func resolve(in account: String?, beside snapshot: (any CloudSnapshot)?) async throws -> ResolvedAddons {
         // The sources may have changed since, or be gone.
         if let past = request.past {
             return AddonResolver(cluster: cluster, earlier: past.addons, world: world).unchanged
@@ -22,12 +30,12 @@ extension ClusterUpdate {
         let earlier = try await PublishedAddons.latest(of: cluster.name, at: standing, in: repository)
         var resolver = AddonResolver(cluster: cluster, earlier: earlier, world: world, account: account)
         // Errors of the sources would quote their URLs and contents.
-        if request.withholdsFreeText { return earlier == nil ? ResolvedAddons() : resolver.unchanged }
+        if options.withholdsFreeText { return earlier == nil ? ResolvedAddons() : resolver.unchanged }
         // Deleting a group may be urgent, and is no occasion to sign what a source has changed.
         if let spec = request.edit?.replaced["spec/cluster.json"] {
             resolver.isUrgent = standing.generation?.manifest.objects["spec/cluster.json"] == spec.bytes.sha256
         }
-        resolver.acceptsNewDigests = request.acceptsNewDigests
+        resolver.acceptsNewDigests = options.acceptsNewDigests
         resolver.found = try await (snapshot as? any AddonInforming)?.addonParameters(of: cluster)
         let resolved = try await resolver.resolve()
         let skipped = SkippedMinor.first(
@@ -41,7 +49,7 @@ extension ClusterUpdate {
     }
 
     /// What the control plane will not be able to do with the add-ons among the objects of the next generation.
-    func addonWarnings(about objects: [String: [UInt8]], over standing: GenerationHealth) async throws -> [String] {
+    func warnings(about addons: ResolvedAddons, in objects: [String: [UInt8]]) async throws -> [String] {
         var warnings = addons.warnings
         if cluster.cluster.spec.kubeDNS?.provider == "KubeDNS",
             objects[AddonIndex.objectName(of: "kube-dns")]?.contains("Corefile".utf8) == true
@@ -58,5 +66,38 @@ extension ClusterUpdate {
             warnings += try ImmutableFields.changes(from: Addon(key: key, json: old), to: Addon(key: key, json: bytes))
         }
         return warnings
+    }
+
+    /// Refuses to make local-path a second default StorageClass, since new claims would silently get directories.
+    ///
+    /// - Returns: A warning if the cluster could not be asked.
+    func refuseSecondDefaultClass(among addons: ResolvedAddons) async throws -> [String] {
+        guard cluster.hasLocalPathProvisioner else { return [] }
+        let own = "local-path"
+        var defaults = StorageClasses.defaults(among: try addons.published.addons().flatMap(\.objects))
+        guard defaults.contains(own) else { return [] }
+        var warnings: [String] = []
+        if !stored.board.reports.isEmpty, let current = standing.generation {
+            // Those of the former add-ons change with this update.
+            let former = StorageClasses.defaults(
+                among: try await PublishedAddons(of: current).addons().flatMap(\.objects)
+            )
+            do {
+                let live =
+                    former.contains(own) ? [] : try await kubeAPI().get(StorageClasses.collection)["items"]?.array ?? []
+                defaults += StorageClasses.defaults(among: live).filter { !former.contains($0) }
+            } catch let error where !(error is CancellationError) {
+                warnings = [
+                    "spec.localPathProvisioner: the API does not say whether the cluster has a default StorageClass already"
+                ]
+            }
+        }
+        guard let other = defaults.first(where: { $0 != own }) else { return warnings }
+        let problem = SpecProblem(
+            SpecPath("spec", "localPathProvisioner", "defaultClass"),
+            "\(other) is the default StorageClass already",
+            remedy: "set this to false"
+        )
+        throw SpecError(subject: "Cluster \(cluster.name)", problems: [problem])
     }
 }

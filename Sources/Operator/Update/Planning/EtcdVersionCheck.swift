@@ -79,15 +79,3 @@ struct EtcdVersionCheck {
         return known.isEmpty ? [published].compactMap(\.self) : known
     }
 }
-
-extension ClusterUpdate {
-    /// The membership records that can be read, by etcd cluster.
-    func etcdRecords() async -> [String: ClusterRecord] {
-        var records: [String: ClusterRecord] = [:]
-        for etcd in cluster.cluster.spec.etcdClusters {
-            let place = EtcdPlace(cluster.name, etcd.name, in: store)
-            if let record = try? await place.registers.read(.record)?.value { records[etcd.name] = record }
-        }
-        return records
-    }
-}

@@ -108,11 +108,3 @@ struct InPlaceCheck {
         )
     }
 }
-
-extension ClusterUpdate {
-    /// Whether the store has a trace of etcd's data, or may have one that cannot be read.
-    func hasEtcdData() async -> Bool {
-        let place = EtcdPlace(cluster.name, EtcdClusterConfig.names[0], in: store)
-        return (try? await place.isThere()) ?? true
-    }
-}

@@ -8,64 +8,22 @@ import EtcdRecords
 import FoundationEssentials
 import StateStore
 
-/// Machines that are no longer declared, and the etcd members that leave before the machines are deleted.
-package struct MachineRemoval: Sendable, Equatable {
-    /// All of them, sorted.
-    package var machines: [String] = []
-    /// The control-plane machines among them.
-    var controlPlanes: Set<String> = []
-    /// Those among them by which groups that launch their own machines get smaller.
-    var retired: [String] = []
-    /// The etcd members that are no longer declared.
-    var departures: [MemberRemoval] = []
+/// Refuses changes that machines cannot apply in place, and finds the machines that an update removes.
+struct RemovalPlanner: UpdatePart {
+    let context: UpdateContext
+    let stored: StoredCluster
+    let launched: [CloudInventory.Machine]
 
-    /// The running machines among them that this update drains.
-    var drained: [String] = []
-    var parking = Parking()
-    /// The machines of groups among which the cloud chooses those that go, once this update has taken effect.
-    var candidates: [String] = []
-    /// The machines that an urgent update leaves, and with them the whole cloud.
-    package var spared: [String] = []
+    private var inForce: CurrentConfiguration? { stored.inForce }
 
-    /// Every machine that may be gone afterwards, sorted.
-    var endangered: [String] { Set(machines + parking.machines + candidates).sorted() }
-
-    /// The machines to keep until their members and pods have left.
-    var retained: Set<String> { Set(drained + retired).union(departures.isEmpty ? [] : controlPlanes) }
-
-    /// The steps in their order, one line each; empty if the order does not matter.
-    var order: [String] {
-        let leaving = departures.map { departure in
-            let names = departure.members
-            let subject =
-                names.count == 1 ? "member \(names[0]) leaves" : "members \(names.joined(separator: ", ")) leave"
-            return
-                "\(subject) etcd \(departure.etcdCluster)\(names.count == 1 ? "" : " one at a time"), which keeps its"
-                + " quorum"
-        }
-        let last = [(drained, "drained"), (retained.sorted(), "deleted")].filter { !$0.0.isEmpty }
-            .map { names, action in names.map { "machine/\($0)" }.joined(separator: ", ") + ": \(action)" }
-        let first: [String] = leaving.isEmpty ? [] : ["machines receive the new list of members"]
-        return parking.order + first + leaving + last
-    }
-}
-
-extension ClusterUpdate {
-    /// Refuses changes that machines cannot apply in place, and finds machines that are no longer declared.
-    ///
     /// - Throws: ``CommandFailure`` as ``InPlaceCheck`` and ``MemberRemovalPlan`` do.
-    func checkedRemoval(
-        of launched: [CloudInventory.Machine],
-        _ board: StatusBoard,
-        _ records: [String: ClusterRecord]
-    ) async throws -> MachineRemoval {
-        let inForce = await CurrentConfiguration(of: cluster.name, in: repository)
+    func plan() async throws -> MachineRemoval {
         if let inForce {
             let there =
-                request.leavesMachines
-                ? reporting(on: board) : launched.map { (group: $0.instanceGroup, name: $0.name) }
+                options.leavesMachines
+                ? reporting(on: stored.board) : launched.map { (group: $0.instanceGroup, name: $0.name) }
             // Without a current generation, only the machines tell which groups there were.
-            if request.leavesMachines, inForce.number == nil { try refuseLostGroups(of: there) }
+            if options.leavesMachines, inForce.number == nil { try refuseLostGroups(of: there) }
             let hasData = there.isEmpty ? await hasEtcdData() : false
             try InPlaceCheck(
                 cluster: cluster,
@@ -76,16 +34,24 @@ extension ClusterUpdate {
                 commands: commands
             ).run()
         } else if cluster.takeover == nil {
-            try await refuseLostStore(of: launched)
+            try await refuseLostStore()
         }
-        return try await removal(launched, inForce, records)
+        var removal = try await undeclared()
+        removal.candidates += try await stranded()
+        return options.isUrgent ? MachineRemoval(spared: removal.endangered) : removal
+    }
+
+    /// Whether the store has a trace of etcd's data, or may have one that cannot be read.
+    private func hasEtcdData() async -> Bool {
+        let place = EtcdPlace(cluster.name, EtcdClusterConfig.names[0], in: store)
+        return (try? await place.isThere()) ?? true
     }
 
     /// Refuses to create new keys beside machines that trust others: a generation is published before the first machine
     /// is created, so a store without one is not theirs, or has lost everything.
-    private func refuseLostStore(of machines: [CloudInventory.Machine]) async throws {
+    private func refuseLostStore() async throws {
         let name = cluster.name
-        guard let machine = machines.first?.name,
+        guard let machine = launched.first?.name,
             try await repository.keyringPlace(of: name).isBeforeFirstUpdate()
         else { return }
         throw CommandFailure(
@@ -105,23 +71,6 @@ extension ClusterUpdate {
     /// The machines that report, since no cloud can list them.
     private func reporting(on board: StatusBoard) -> [(group: String, name: String)] {
         board.reports.filter { $0.agent == "nodeup" }.map { ($0.instanceGroup, $0.instance) }
-    }
-
-    var commands: UpdateCommands {
-        UpdateCommands(
-            clusterName: cluster.name,
-            leavesMachines: request.leavesMachines,
-            template: request.cloudTarget?.options ?? "",
-            past: request.past?.number,
-            deletedGroups: request.edit?.deletedGroups.sorted() ?? [],
-            overrides: [
-                "--accept-new-digests": request.acceptsNewDigests,
-                "--accept-rollback": request.acceptsRollback, "--allow-downgrade": request.allowsDowngrade,
-                Urgency.option: request.isUrgent, "--skip-preflight": request.skipsPreflight,
-                "--allow-removed-settings": request.allowsRemovedSettings, "--cloudonly": request.isCloudOnly,
-            ].filter(\.value).keys.sorted() + (request.expectedDigests.map { ["--expect-digests \($0)"] } ?? []),
-            rehearsed: request.rehearsed
-        )
     }
 
     /// Machines are deleted with their group only if somebody has deleted the group, and not because the store has lost
@@ -147,11 +96,7 @@ extension ClusterUpdate {
     }
 
     /// While no machine runs an etcd cluster, its members cannot leave.
-    private func refuseReturn(
-        of etcdState: EtcdClusterState,
-        with declared: [String],
-        _ inForce: CurrentConfiguration?
-    ) throws {
+    private func refuseReturn(of etcdState: EtcdClusterState, with declared: [String]) throws {
         guard let inForce, inForce.number != nil, !inForce.etcdClusters.contains(etcdState.etcdCluster),
             etcdState.members.contains(where: { !declared.contains($0.name) })
         else { return }
@@ -166,7 +111,7 @@ extension ClusterUpdate {
     /// have no machines yet.
     private func refuseExchange(in etcdState: EtcdClusterState, for declared: [String]) throws {
         let joining = declared.filter { name in !etcdState.members.contains { $0.name == name } }
-        guard cluster.launcher.launchesSuccessors, !joining.isEmpty else { return }
+        guard cluster.launching.launchesSuccessors, !joining.isEmpty else { return }
         throw CommandFailure(
             "on \(cluster.rules.title), members cannot leave etcd \(etcdState.etcdCluster) of \(cluster.name) while others have yet"
                 + " to join: \(joining.joined(separator: ", "))",
@@ -174,20 +119,17 @@ extension ClusterUpdate {
         )
     }
 
-    private func removal(
-        _ launched: [CloudInventory.Machine],
-        _ inForce: CurrentConfiguration?,
-        _ records: [String: ClusterRecord]
-    ) async throws -> MachineRemoval {
+    private func undeclared() async throws -> MachineRemoval {
+        let records = stored.etcdRecords
         let declared = Set(cluster.machines.map(\.name))
         let groups = Set(cluster.groups.map(\.metadata.name))
         // A host may have been enrolled since the specs were read.
         var surplus = launched.filter {
-            cluster.launcher.namesMachines ? !declared.contains($0.name) : !groups.contains($0.instanceGroup)
+            cluster.launching.namesMachines ? !declared.contains($0.name) : !groups.contains($0.instanceGroup)
         }
-        let crowded = try await crowdedGroups(among: launched)
+        let crowded = try await crowdedGroups()
         // A template takes effect later, and the cloud then chooses.
-        let excess = request.cloudTarget == nil ? crowded.flatMap { $0.members.prefix($0.excess) } : []
+        let excess = options.cloudTarget == nil ? crowded.flatMap { $0.members.prefix($0.excess) } : []
         surplus += excess
         let deleted = try await LossCheck(in: repository)
             .deletedControlPlanes(besides: cluster.groups, in: inForce, of: cluster.name)
@@ -199,14 +141,14 @@ extension ClusterUpdate {
             controlPlanes: Set(surplus.filter { $0.role == .controlPlane }.map(\.name)),
             retired: excess.map(\.name)
         )
-        if request.cloudTarget != nil { removal.candidates = crowded.flatMap(\.members).map(\.name) }
+        if options.cloudTarget != nil { removal.candidates = crowded.flatMap(\.members).map(\.name) }
         removal.parking = Parking(of: cluster, among: launched)
         try await Parking.refuseMemberChanges(of: cluster, from: records, inForce, in: store)
         // Pods have nowhere to go, and no quorum is needed.
         guard !cluster.isParked else { return removal }
         let parked = cluster.parkedGroups
         if cloud is any MachineDeleting {
-            removal.drained = surplus.filter { !$0.isStopped && ($0.role != .node || !request.defersWorkers) }
+            removal.drained = surplus.filter { !$0.isStopped && ($0.role != .node || !options.defersWorkers) }
                 .map(\.name).sorted()
         }
         for etcd in cluster.cluster.spec.etcdClusters {
@@ -221,7 +163,7 @@ extension ClusterUpdate {
             let board = try await StatusBoard.read(of: cluster.name, in: store)
             let facts = MachineHealth(launched: launched, board: board, now: now, cloud: cluster.facts)
             guard let etcdState = try await EtcdClusterState(of: place, facts) else { continue }
-            try refuseReturn(of: etcdState, with: names, inForce)
+            try refuseReturn(of: etcdState, with: names)
             try removal.parking.requireQuorum(of: etcdState, in: cluster)
             let plan = MemberRemovalPlan(
                 etcdState: etcdState,
@@ -242,9 +184,7 @@ extension ClusterUpdate {
     }
 
     /// The groups that exceed their new maximum, each with its machines, of which the oldest come first.
-    private func crowdedGroups(
-        among launched: [CloudInventory.Machine]
-    ) async throws -> [(members: [CloudInventory.Machine], excess: Int)] {
+    private func crowdedGroups() async throws -> [(members: [CloudInventory.Machine], excess: Int)] {
         let crowded = cluster.groups.filter { group in
             group.spec.cloudSettings.flag("instanceProtection") != true
                 && launched.count { $0.instanceGroup == group.metadata.name } > group.spec.maxSize ?? .max
@@ -261,7 +201,7 @@ extension ClusterUpdate {
     }
 
     /// The machines in zones that this update takes from their groups, which the cloud may then replace by itself.
-    func stranded(among launched: [CloudInventory.Machine]) async throws -> [String] {
+    private func stranded() async throws -> [String] {
         func isOutsideItsZones(_ machine: CloudInventory.Machine) -> Bool {
             guard let group = cluster.groups.first(where: { $0.metadata.name == machine.instanceGroup }) else {
                 return false
@@ -275,22 +215,21 @@ extension ClusterUpdate {
     }
 
     /// The rule for the machines that a removal endangers.
-    func deletionGuard(
-        for removal: MachineRemoval,
-        among launched: [CloudInventory.Machine],
-        hasTerminationHandler: Bool
-    ) -> DeletionGuard {
+    func deletionGuard(for removal: MachineRemoval) -> DeletionGuard {
+        let hasTerminationHandler =
+            inForce?.nodes.values.contains { $0.controlPlane?.terminationQueue != nil } == true
+            && cluster.rules.noticeQueue(of: cluster.cluster) != nil
         let endangered = Set(removal.endangered)
         var rule = DeletionGuard(
             of: launched.filter { endangered.contains($0.name) },
             in: cluster,
-            isCloudOnly: request.isCloudOnly,
+            isCloudOnly: options.isCloudOnly,
             command: commands.preview,
             repository,
             world
         )
         // The handler drains, but saves no volume.
-        if request.reliesOnTerminationHandler, hasTerminationHandler, !cluster.hasLocalPathProvisioner {
+        if options.reliesOnTerminationHandler, hasTerminationHandler, !cluster.hasLocalPathProvisioner {
             rule.drainedByCloud = Set(removal.retired + removal.candidates)
         }
         return rule

@@ -7,20 +7,22 @@ import Core
 import StateStore
 
 /// What an update may do while a cluster is being taken over from kops.
-extension ClusterUpdate {
+package struct TakeoverGuard: UpdatePart {
+    let context: UpdateContext
+
     /// Whether nothing needs to be kept for kops' workers any more.
-    func endsTakeover(beside launched: [CloudInventory.Machine]) -> Bool {
-        cluster.takeover?.stage == .committed && !request.leavesMachines && !request.isOfTakeover
+    func ends(beside launched: [CloudInventory.Machine]) -> Bool {
+        cluster.takeover?.stage == .committed && !options.leavesMachines && !options.isOfTakeover
             && !launched.contains { cluster.isLaunchedByKops($0.name) }
     }
 
-    func refuseDuringTakeover() async throws {
-        guard let takeover = cluster.takeover, !request.isOfTakeover else { return }
+    func refuseUpdate() async throws {
+        guard let takeover = cluster.takeover, !options.isOfTakeover else { return }
         guard takeover.stage != .switching else { throw takeover.refusal(of: "there is no update", in: cluster.name) }
-        if let target = request.cloudTarget {
+        if let target = options.cloudTarget {
             throw takeover.refusal(of: "--target \(target.name) cannot be used", in: cluster.name)
         }
-        try await refuseUpgradeDuringTakeover()
+        try await Self.refuseUpgrade(of: cluster, in: repository)
         guard takeover.stage == .switched else { return }
         let published = try await repository.generations(of: cluster.name).current().objects()
         let declared =
@@ -32,7 +34,7 @@ extension ClusterUpdate {
         }
     }
 
-    package func refuseUpgradeDuringTakeover() async throws {
+    package static func refuseUpgrade(of cluster: ResolvedCluster, in repository: ClusterRepository) async throws {
         guard let takeover = cluster.takeover,
             let inForce = await CurrentConfiguration(of: cluster.name, in: repository),
             let old = ClusterVersions(inForce)
@@ -52,8 +54,4 @@ extension ClusterUpdate {
             )
         }
     }
-}
-
-extension PlanEntry {
-    static let endOfTakeover = PlanEntry(.modify, "takeover", notes: ["it ends, since no worker of kops is left"])
 }

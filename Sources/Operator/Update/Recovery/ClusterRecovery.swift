@@ -78,7 +78,7 @@ package struct ClusterRecovery {
         var rehearsal = try await rehearse(state, with: own)
         // Enrolled machines may run without anybody knowing it.
         let launching = try await rehearsal.repository.resolved(name).facts.launching
-        let isEnrolled = launching == .byEnrollment && !replacesEnrolled
+        let isEnrolled = !launching.providesMachines && !replacesEnrolled
         let mayRun = isEnrolled && isSameStore(as: state)
         let isAwaited = try await survivors(in: rehearsal.repository, of: state)?.isRunning ?? mayRun
         let kept = try await keptCopy(isAwaited: isAwaited, note: note)
@@ -207,15 +207,12 @@ package struct ClusterRecovery {
         let left = try await base.list(layout.root()).filter {
             ["status", "discovery", "etcd"].contains($0.parts[1]) && !$0.parts.contains("backups")
         }
-        let store = MemoryStore(url: base.url)
-        for (key, object) in try await readLeavingOutRefused(left) {
-            try await store.write(object.bytes, to: key, when: .always)
-        }
+        let written = try await readLeavingOutRefused(left).mapValues(\.bytes)
         func fill(for keyring: Keyring) async throws -> (ClusterRepository, [(key: StoreKey, bytes: [UInt8])]) {
             let entries = try state.entries(for: keyring, in: base.url, dropsBackupStores: dropsBackupStores)
-            for (key, bytes) in entries { try await store.write(bytes, to: key, when: .always) }
-            try await store.write(keyring.encoded(), to: layout.keyring(), when: .always)
-            return (ClusterRepository(store: store, providers: repository.providers), entries)
+            var objects = written.merging(entries.map { ($0.key, $0.bytes) }) { _, last in last }
+            objects[try layout.keyring()] = try keyring.encoded()
+            return (try await Rehearsal(beside: repository).repository(holding: objects), entries)
         }
         // An outdated keyring is refused here, and the recovery keyring learns of later keys.
         let keyring = try await fill(for: own).0.currentKeyring(of: name, isPreview: true)
@@ -250,7 +247,7 @@ package struct ClusterRecovery {
             .filter { $0.agent == "protokube" && declared.contains($0.instance) && !$0.isStale(at: world.now) }
             .map(\.instance)
         var volumes: [String] = []
-        if cluster.facts.launching != .byEnrollment {
+        if cluster.launching.providesMachines {
             let inventory = try await cloud.inventory(of: name)
             let controlPlanes = inventory.machines.filter { $0.role == .controlPlane }
             machines = controlPlanes.map(\.name)

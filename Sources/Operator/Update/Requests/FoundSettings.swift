@@ -7,34 +7,45 @@ import Core
 import Platform
 import StateStore
 
-extension UpdateRequest {
-    /// Adds to the cluster's spec what it leaves to be found: its network's range, its hosted zone, and releases that can be had.
+/// Adds to a cluster's spec what it leaves to be found: its network's range, its hosted zone, and releases that can be had.
+///
+/// The plan shows that as a change of the declaration, so it stays the same for every later command. A running cluster
+/// is left as it is, unless its bastions ask for a name or its network has another range than the default.
+package struct FoundSettings {
+    private let request: UpdateRequest
+    private let world: any World
+
+    private var cluster: ResolvedCluster { request.cluster }
+    private var repository: ClusterRepository { request.repository }
+    private var leavesMachines: Bool { request.options.leavesMachines }
+
+    package init(for request: UpdateRequest, in world: any World) {
+        self.request = request
+        self.world = world
+    }
+
+    /// The request that also declares them.
     ///
-    /// The plan shows that as a change of the declaration, so it stays the same for every later command. A running cluster
-    /// is left as it is, unless its bastions ask for a name or its network has another range than the default.
-    ///
-    /// Returns warnings. With `requiringDNS`, a zone is declared even if the API's name is taken, which the plan refuses.
-    @discardableResult
-    package mutating func declareFoundSettings(in world: any World, requiringDNS: Bool = false) async throws -> [String]
-    {
+    /// With `requiringDNS`, a zone is declared even if the API's name is taken, which the plan refuses.
+    package func declared(requiringDNS: Bool = false) async throws -> (request: UpdateRequest, warnings: [String]) {
         let isOfficial =
             cluster.cluster.spec.assets?.fileRepository ?? AssetCatalogue.releaseSite == AssetCatalogue.releaseSite
         let mayLackEtcd = isOfficial && cluster.isEtcdImplied && cluster.etcd.version == Cluster.standardEtcdVersion
         let finder =
-            leavesMachines || !cluster.cluster.wantsHostedZone ? nil : try world.cloud(for: self) as? any ZoneFinding
+            leavesMachines || !cluster.cluster.wantsHostedZone ? nil : try world.cloud(for: request) as? any ZoneFinding
         let isCurrent = cluster.kubernetesVersion.minor >= CurrentRelease.firstMinor && cluster.takeover == nil
         let retentions = cluster.cluster.spec.etcdClusters.map {
             $0.manager?.backupRetentionDays == nil ? EtcdVariables(of: $0).retentionDays : nil
         }
         let hasRetention = retentions.contains { $0 != nil }
-        guard mayLackEtcd || isCurrent || finder != nil || cluster.lacksNetworkRange || hasRetention else { return [] }
+        guard mayLackEtcd || isCurrent || finder != nil || cluster.lacksNetworkRange || hasRetention else { return (request, []) }
         let isNew = await CurrentConfiguration(of: cluster.name, in: repository) == nil
         let namesBastions =
             cluster.cluster.spec.topology?.bastion?.bastionPublicName != nil && finder != nil
             && !cluster.bastions.isEmpty
-        let ranges = try await networkRanges(in: world, isNew: isNew)
+        let ranges = try await networkRanges(isNew: isNew)
         let needsPrivateZone = finder != nil && cluster.cluster.spec.topology?.dns?.type == .private
-        guard isNew || namesBastions || needsPrivateZone || !ranges.isEmpty else { return [] }
+        guard isNew || namesBastions || needsPrivateZone || !ranges.isEmpty else { return (request, []) }
         let specs = try await repository.pinned(cluster.name).authenticSpecs(cluster.name)
         let name = "spec/cluster.json"
         let declared = try JSONValue(parsing: specs[name]?.bytes ?? [])
@@ -70,7 +81,7 @@ extension UpdateRequest {
             }
             document["spec"]?["etcdClusters"] = .array(clusters)
         }
-        if isNew, mayLackEtcd, try await lacksEtcd(in: world) {
+        if isNew, mayLackEtcd, try await lacksEtcd() {
             let source =
                 document.member(at: "spec.etcdClusters") ?? cluster.cluster.document.member(at: "spec.etcdClusters")
             let clusters = (source?.array ?? []).map {
@@ -80,7 +91,7 @@ extension UpdateRequest {
         }
         var changed = specs.mapValues(\.bytes)
         for release in isNew && isCurrent ? CurrentRelease.allCases : [] {
-            if let next = try await declaring(release, in: document, among: changed, world) {
+            if let next = try await declaring(release, in: document, among: changed) {
                 document = next
             } else {
                 warnings.append(
@@ -89,21 +100,22 @@ extension UpdateRequest {
                 )
             }
         }
-        guard document != declared else { return warnings }
+        guard document != declared else { return (request, warnings) }
         changed[name] = try document.encoded()
-        edit = try DeclarationEdit(of: cluster.name, from: specs, to: changed)
-        cluster = try await repository.withHosts(
-            PastGeneration.resolved(changed, cluster.name, beside: repository)
-        )
-        return warnings
+        let edit = try DeclarationEdit(of: cluster.name, from: specs, to: changed)
+        let found = try await resolved(changed)
+        return (UpdateRequest(repository: repository, cluster: found, source: .edit(edit), options: request.options), warnings)
+    }
+
+    private func resolved(_ specs: [String: [UInt8]]) async throws -> ResolvedCluster {
+        try await repository.withHosts(Rehearsal(beside: repository).resolved(specs, of: cluster.name))
     }
 
     /// The spec with a release whose files can be had, or as it is if it has made its choice; `nil` if there is none.
     private func declaring(
         _ release: CurrentRelease,
         in document: JSONValue,
-        among specs: [String: [UInt8]],
-        _ world: any World
+        among specs: [String: [UInt8]]
     ) async throws -> JSONValue? {
         for version in release.candidates {
             var written = try Cluster(document: document)
@@ -116,9 +128,7 @@ extension UpdateRequest {
             guard written.document != before else { return document }
             var changed = specs
             changed["spec/cluster.json"] = try written.document.encoded()
-            let candidate = try await repository.withHosts(
-                PastGeneration.resolved(changed, cluster.name, beside: repository)
-            )
+            let candidate = try await resolved(changed)
             let inventory = AssetInventory(cluster: candidate, world: world)
             if try await inventory.hasFiles(beyond: AssetInventory(cluster: cluster, world: world)) {
                 return written.document
@@ -128,8 +138,8 @@ extension UpdateRequest {
     }
 
     /// The fields with the ranges of an existing network; none if the spec has them, or the default has served so far.
-    private func networkRanges(in world: any World, isNew: Bool) async throws -> [String: JSONValue] {
-        guard cluster.lacksNetworkRange, !leavesMachines, let finder = try world.cloud(for: self) as? any NetworkFinding
+    private func networkRanges(isNew: Bool) async throws -> [String: JSONValue] {
+        guard cluster.lacksNetworkRange, !leavesMachines, let finder = try world.cloud(for: request) as? any NetworkFinding
         else { return [:] }
         try repository.requireStore(for: cluster.rules)
         let spec = cluster.cluster.spec
@@ -161,7 +171,7 @@ extension UpdateRequest {
     }
 
     /// The official sites have no complete archive of the oldest etcd, so a cluster that uses them needs another.
-    private func lacksEtcd(in world: any World) async throws -> Bool {
+    private func lacksEtcd() async throws -> Bool {
         do {
             _ = try await AssetInventory(cluster: cluster, world: world).lock()
             return false

@@ -16,6 +16,7 @@ package enum GroupDeletion {
         _ groups: [String],
         of name: String,
         in repository: ClusterRepository,
+        options: UpdateOptions,
         _ world: any World
     ) async throws -> GroupDeletion {
         // The update checks only the specs that the edit replaces, so everything has to come from those.
@@ -57,9 +58,8 @@ package enum GroupDeletion {
             )
         )
         try await refuseParking(of: resolved, in: repository, world)
-        var request = UpdateRequest(repository: repository, cluster: try await repository.withHosts(resolved))
-        request.edit = edit
-        return .update(request)
+        let remaining = try await repository.withHosts(resolved)
+        return .update(UpdateRequest(repository: repository, cluster: remaining, source: .edit(edit), options: options))
     }
 
     /// The deletion applies the edits that wait, but nobody who deletes a group expects the API to stop.

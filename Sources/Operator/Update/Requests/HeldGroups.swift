@@ -53,11 +53,11 @@ struct HeldGroups: Sendable {
 }
 
 extension UpdateRequest {
-    /// Leaves all other instance groups as they were published.
-    package mutating func limit(to groups: Set<String>) async throws {
+    /// The request that leaves all other instance groups as they were published.
+    package func limited(to groups: Set<String>) async throws -> UpdateRequest {
         let name = cluster.name
         let others = (cluster.groups + cluster.bastions).filter { !groups.contains($0.metadata.name) }
-        guard !others.isEmpty else { return }
+        guard !others.isEmpty else { return self }
         let generations = try await repository.generations(of: name)
         guard try await generations.head() != nil else {
             throw CommandFailure(
@@ -83,9 +83,9 @@ extension UpdateRequest {
             )
         }
         let stored = try await repository.authenticSpecs(name)
-        held = try await HeldGroups(others, of: name, asIn: current, stored: stored)
-        cluster = try await repository.withHosts(
-            PastGeneration.resolved(held.applied(to: stored), name, beside: repository)
-        )
+        let held = try await HeldGroups(others, of: name, asIn: current, stored: stored)
+        let resolved = try await Rehearsal(beside: repository).resolved(held.applied(to: stored), of: name)
+        let limited = try await repository.withHosts(resolved)
+        return UpdateRequest(repository: repository, cluster: limited, source: .limited(held), options: options)
     }
 }

@@ -13,8 +13,8 @@ package struct ClusterUpgrade {
     let location: String
     let repository: ClusterRepository
     let world: any World
-    /// As in ``UpdateRequest``.
-    package var skipsPreflight = false
+    /// As in ``UpdateOptions``.
+    package var skipsSettingsCheck = false
     package var allowsRemovedSettings = false
     private let channels: ChannelReader
     /// The channel that is to replace the declared one.
@@ -112,7 +112,7 @@ package struct ClusterUpgrade {
     func refuseFatalSettings(in cluster: ResolvedCluster, after old: ClusterVersions) async throws {
         let check = FatalSettingCheck(cluster: cluster, old: old, retry: "add")
         if !allowsRemovedSettings { try check.refuseRemoved() }
-        if !skipsPreflight { try await check.refuseFinish(in: repository) }
+        if !skipsSettingsCheck { try await check.refuseFinish(in: repository) }
     }
 
     /// What the API servers say about the APIs that some versions no longer have.

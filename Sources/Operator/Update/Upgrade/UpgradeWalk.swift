@@ -33,6 +33,8 @@ package struct UpgradeWalk {
         progress: (String) -> Void,
         reconcile: (ResolvedCluster) async throws -> Void
     ) async throws {
+        let request = UpdateRequest(repository: upgrade.repository, cluster: upgrade.declaration.cluster)
+        try await UpdatePlanner(request, in: upgrade.world).refuseOutdatedAgents()
         var expected = upgrade.declaration.versions
         var hasBegun = false
         func take(_ versions: ClusterVersions) async throws {

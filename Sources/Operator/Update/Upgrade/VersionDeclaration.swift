@@ -61,7 +61,7 @@ struct VersionDeclaration {
         _ name: String,
         in repository: ClusterRepository
     ) async throws -> ResolvedCluster {
-        try await repository.withHosts(PastGeneration.resolved(specs, name, beside: repository))
+        try await repository.withHosts(Rehearsal(beside: repository).resolved(specs, of: name))
     }
 
     private func edited(

@@ -67,25 +67,4 @@ public struct CloudFacts: Codable, Sendable, Equatable {
         self.keys = keys
         self.metadataAnswersPods = metadataAnswersPods
     }
-
-    /// The four ways to launch machines; the stored ``Launch`` has one case for two of them.
-    package enum Launching: Sendable {
-        /// An update starts each machine on this host, and puts its keys into its file system.
-        case onThisHost
-        /// Groups of the cloud launch machines, and name them.
-        case byGroups
-        /// An update launches each machine, with a ticket in its user-data.
-        case withTickets
-        /// An operator enrolls machines that exist already.
-        case byEnrollment
-    }
-
-    /// How machines are launched.
-    package var launching: Launching {
-        switch launch {
-        case .byName: keys == .joinDocument ? .withTickets : .onThisHost
-        case .byGroup: .byGroups
-        case .enrolled: .byEnrollment
-        }
-    }
 }

@@ -68,11 +68,4 @@ extension BootConfig {
             (platform, placement) = ("aws", MachinePlacement(region: region))
         }
     }
-
-    /// The region of a machine on AWS; `nil` for any other.
-    @available(*, deprecated, message: "use platform and placement")
-    public var awsRegion: String? {
-        get { platform == "aws" ? placement?.region : nil }
-        set { (platform, placement) = (newValue.map { _ in "aws" }, newValue.map { MachinePlacement(region: $0) }) }
-    }
 }

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+package import Core
 public import FoundationEssentials
 
 /// The status of an agent on a machine; only that agent writes it.
@@ -166,11 +167,19 @@ public struct AgentFailure: Codable, Sendable, Equatable {
     public var message: String
     /// The remedy; empty if it is not known.
     public var hint: String
+    /// The generation to which the remedy advises a revert; `nil` if it does not.
+    package var revertTo: Int?
 
     /// Creates a failure from its parts.
     public init(code: String, message: String, hint: String = "") {
         self.code = code
         self.message = message
         self.hint = hint
+    }
+
+    /// The failure with its causes, on one line.
+    package init(_ failure: Failure) {
+        self.init(code: failure.code, message: failure.chain, hint: failure.hint ?? "")
+        revertTo = failure.revertTo
     }
 }

@@ -12,9 +12,9 @@ package struct MachineAdvice: Sendable, Equatable {
     /// Without the facts, the advice is that for machines on this host.
     package init(for cluster: String, _ facts: CloudFacts?) {
         self.cluster = cluster
-        startsMachines = facts == nil || facts?.launching == .onThisHost
-        entersMachines = startsMachines || facts?.launching == .byEnrollment
-        showsConsoles = startsMachines || facts?.launching == .byGroups
+        startsMachines = facts?.launching.sharesThisHost ?? true
+        entersMachines = facts?.launching.entersMachines ?? true
+        showsConsoles = facts?.launching.showsConsoles ?? true
     }
 
     /// Where the boot script of a machine says why nodeup has not started.
@@ -23,6 +23,9 @@ package struct MachineAdvice: Sendable, Equatable {
             ? "see kopslite toolbox console \(machine) --name \(cluster)"
             : "see its console, or /var/log/cloud-init-output.log on it"
     }
+
+    /// The command that goes back to a generation.
+    package func reverting(to generation: Int) -> String { "kopslite revert \(generation) --name \(cluster) --yes" }
 
     /// How to run a command on a machine.
     package func running(_ command: String, on machine: String) -> String {

@@ -32,6 +32,8 @@ public struct GenerationManifest: Codable, Sendable, Equatable {
     package var urgency: Urgency?
     /// Whether machines restart programs without asking them about their settings first; `nil` means no.
     package var skipsPreflight: Bool?
+    /// The earliest generation that is known to have had agents of 0.5.0 or later; `nil` unless 0.6.0 or later has published it.
+    package var supportedSince: Int?
 
     /// How long a generation is valid, in seconds, unless its publisher chooses otherwise.
     public static let lifetime: TimeInterval = 180 * 86400

@@ -17,7 +17,8 @@ public struct GenerationWriter: Sendable {
     package var lifetime: TimeInterval? = GenerationManifest.lifetime
     /// The mark of the generations that it publishes; `nil` for none.
     package var urgency: Urgency?
-    package var skipsPreflight = false
+    package var skipsSettingsCheck = false
+    package var supportedSince: Int?
 
     /// Creates a publisher of a cluster's generations.
     ///
@@ -101,7 +102,8 @@ public struct GenerationWriter: Sendable {
             )
             list.keyringRevision = keyring?.revision
             list.urgency = urgency
-            list.skipsPreflight = skipsPreflight ? true : nil
+            list.skipsPreflight = skipsSettingsCheck ? true : nil
+            list.supportedSince = supportedSince
             if keyring != nil {
                 list.expires = lifetime.map { (now + $0).formatted(.iso8601) }
                 list.isUnlimited = lifetime == nil ? true : nil

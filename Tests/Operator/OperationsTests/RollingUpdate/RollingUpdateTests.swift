@@ -200,7 +200,7 @@ import Turns
     @Test("an operator's own cordon stays, and kops' annotation replaces one machine once")
     func annotated() async throws {
         let world = try await FleetWorld(workers: 3)
-        await world.fleet.edit("nodes-2") { $0.annotations[RolloutPlanner.needsUpdate] = "" }
+        await world.fleet.edit("nodes-2") { $0.annotations[NodeDrain.needsUpdate] = "" }
         await world.fleet.edit("nodes-2") { $0.isCordoned = true }
         for _ in 0..<2 { try await world.succeed("\(Self.roll) --yes") }
         #expect(await world.fleet.log == ["delete nodes-2", "launch nodes-2"])

@@ -91,7 +91,7 @@ import Testing
         )
     }
 
-    @Test func onlyTheMarkedGenerationSkipsThePreflight() async throws {
+    @Test func onlyTheMarkedGenerationSkipsTheSettingsCheck() async throws {
         let scene = try await UpgradeScene("1.32.4")
         func mark() async throws -> Bool? {
             try await scene.bench.repository.generations(of: Self.name).current().manifest.skipsPreflight

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-
 import CloudObjects
 import Clouds
 package import ClusterAPI
@@ -9,30 +8,41 @@ import Foundation
 import ObjectStores
 import StateStore
 
-/// What an update makes of the store itself.
-extension ClusterUpdate {
-    /// The fields of the cluster's spec that are accepted without an effect, such as a `configBase` in another store.
-    package var specWarnings: [SpecProblem] {
-        ClusterCheck(
+/// What would keep a cluster from working, although its plan can be applied.
+package struct UpdateWarnings: UpdatePart {
+    let context: UpdateContext
+    private let plan: UpdatePlan
+
+    package init(about plan: UpdatePlan) {
+        context = plan.context.asRequested
+        self.plan = plan
+    }
+
+    /// Those about the store, and then the others.
+    package func all() async throws -> [String] {
+        try await StoreAudit(of: cluster, in: repository).weaknesses() + ofCluster()
+    }
+
+    package func ofCluster() async -> [String] {
+        // Fields that are accepted without an effect, such as a `configBase` in another store.
+        let check = ClusterCheck(
             cluster: cluster.cluster,
             groups: cluster.groups + cluster.bastions,
             store: store.url,
             clouds: repository.providers.rules
-        ).warnings()
-    }
-
-    /// What would keep the cluster from working, although the plan can be applied.
-    package func warnings(about plan: UpdatePlan) async -> [String] {
-        var lines = RuntimeAge.warnings(for: cluster) + UnsupportedImage.warnings(for: cluster) + plan.addonWarnings
+        )
+        var lines = check.warnings().map(\.description)
+        lines += RuntimeAge.warnings(for: cluster) + UnsupportedImage.warnings(for: cluster) + plan.warnings
         lines += RemovedSettings.warnings(for: cluster, in: cluster.kubernetesVersion, serving: cluster.servedVersion)
-        if request.isUrgent, !request.isPreview { lines.append(UrgentPublication.warning) }
+        if options.isUrgent, !options.isPreview { lines.append(UrgentPublication.warning) }
+        if let failure = plan.outdatedAgents.failure { lines.append(failure.summary) }
         if !plan.removal.spared.isEmpty {
             lines.append(
                 "\(Urgency.option) deletes no machine, so it only publishes, and leaves the cloud as it is with"
                     + " \(TrafficCheck.listing(plan.removal.spared)); afterwards, run kopslite update cluster \(cluster.name)"
             )
         }
-        lines += cluster.rules.warnings(about: cluster.keeping(plan.defaults))
+        lines += cluster.rules.warnings(about: cluster.keeping(plan.context.cluster.defaults))
         lines += plan.lock.imageWarnings + cluster.schedulingOffer
         lines += Set(plan.changes.flatMap(\.warnings)).sorted()
         if let exposure = await repository.keyringExposure(of: cluster.cluster, cluster.groups + cluster.bastions) {
@@ -41,7 +51,7 @@ extension ClusterUpdate {
         lines += await secondStoreWarnings()
         let spec = cluster.cluster.spec
         if spec.topology?.bastion?.bastionPublicName != nil, !cluster.bastions.isEmpty, cluster.cluster.wantsHostedZone,
-            !request.leavesMachines
+            !options.leavesMachines
         {
             lines.append(
                 "spec.topology.bastion.bastionPublicName: no public hosted zone was found for \(cluster.name); set spec.dnsZone"
@@ -64,7 +74,7 @@ extension ClusterUpdate {
         var lines: [String] = []
         for url in Set(cluster.secondStores(beside: store.url).values).sorted() {
             guard let second = BucketLocation(url: url) else { continue }
-            let subject = "the backupStore \(request.withholdsFreeText ? "" : "\(url.prefix { $0 != "?" }) ")"
+            let subject = "the backupStore \(options.withholdsFreeText ? "" : "\(url.prefix { $0 != "?" }) ")"
             let own = BucketLocation(url: store.url)
             if own?.scheme == second.scheme, own?.bucket == second.bucket,
                 server(SecondStore.url(url, beside: store.url)) == server(store.url)
@@ -79,20 +89,5 @@ extension ClusterUpdate {
             }
         }
         return lines
-    }
-
-    /// Writes the current generation's ``RecoveryCopy`` if it has none; returns a warning if that fails.
-    package func keepRecoveryCopy(after plan: UpdatePlan, published: Int? = nil) async -> String? {
-        let head = published ?? plan.standing.place.number
-        return await RecoveryCopy(of: cluster.name, in: repository).renew(unlessOf: head, now: now)
-    }
-
-    /// Probes the store if it has no marker, and accepts it as it is if the request says so; part of ``apply(_:progress:)``.
-    package func confirmStore() async throws {
-        let marker = try await StoreMarker.ensure(in: store, now: now)
-        try await repository.changeSightings(of: cluster.name) {
-            if request.acceptsRollback { $0 = Sightings(accepted: Int(now.timeIntervalSince1970 * 1000)) }
-            $0.markers[store.url] = marker.sha256
-        }
     }
 }

@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: Apache-2.0
+import CloudObjects
+import Clouds
+import ClusterAPI
+import ClusterState
+import Convergence
+import Core
+import EtcdRecords
+import StateStore
+
+/// What is about to be published, once it has passed its checks.
+struct CheckedSources {
+    let versionChanges: [PlanEntry]
+    let lock: AssetLock
+    let acceptedDigests: [String]
+    let warnings: [String]
+    /// The store's specs; `nil` if the request brings its own.
+    let specs: [String: StoredObject]?
+}
+
+/// Checks the releases, the downloads and the specs of an update.
+struct SourceCheck: UpdatePart {
+    let context: UpdateContext
+
+    /// Throws what a plan would throw about the releases of Kubernetes and etcd.
+    func checkReleases() async throws {
+        let current = try await repository.generations(of: cluster.name).current()
+        let records = await StoredCluster.etcdRecords(of: cluster, in: store)
+        try await EtcdVersionCheck(cluster: cluster, store: store, records: records).run(against: current)
+        _ = try await VersionCheck(cluster: cluster, repository: repository, world: world, commands: commands).run()
+    }
+
+    func run(beside stored: StoredCluster) async throws -> CheckedSources {
+        var etcdWarnings: [String] = []
+        if let current = stored.standing.generation {
+            let check = EtcdVersionCheck(cluster: cluster, store: store, records: stored.etcdRecords)
+            etcdWarnings = try await check.run(against: current)
+        }
+        let versionChanges = try await VersionCheck(
+            cluster: cluster,
+            repository: repository,
+            world: world,
+            commands: commands,
+            allowsDowngrade: options.allowsDowngrade
+        ).run()
+        let apiWarnings = versionChanges.isEmpty ? [] : try await checkMinorChange(over: stored.inForce)
+        let assets = AssetInventory(cluster: cluster, world: world)
+        let lock: AssetLock
+        var accepted: [String] = []
+        var warnings: [String] = []
+        // The files of an earlier generation have passed before.
+        if let past = request.past {
+            var current: AssetLock?
+            if let generation = stored.standing.generation { current = try? await PastGeneration(generation).lock }
+            lock = try past.lock.completed(from: current ?? past.lock, for: assets)
+            if past.keepsAgents {
+                warnings.append(
+                    "the agents of generation \(past.number) are not known to be of \(FeatureLevel.predecessorRelease) or later, so the present ones stay"
+                )
+            }
+        } else {
+            // Whoever accepts new digests wants every site to be asked again.
+            let signed: Generation? = options.acceptsNewDigests ? nil : stored.standing.generation
+            let renewed = try await LockRenewal(of: assets).lock(after: signed)
+            lock = renewed.lock
+            // They quote the repository's URL.
+            if !options.withholdsFreeText { warnings = renewed.warnings }
+            accepted = try await DigestCheck(lock: lock, inventory: assets, commands: commands)
+                .run(in: repository, accepting: options.acceptsNewDigests, expecting: options.expectedDigests)
+        }
+        let libraries = AgentLibraryCheck(cluster: cluster, cloud: options.leavesMachines ? nil : cloud, world: world)
+        warnings += try await libraries.run(on: lock)
+        let specs = try await validatedSpecs()
+        return CheckedSources(
+            versionChanges: versionChanges,
+            lock: lock,
+            acceptedDigests: accepted,
+            warnings: warnings + apiWarnings + etcdWarnings,
+            specs: specs
+        )
+    }
+
+    /// Refuses settings that another minor release does not start with, and returns warnings about the APIs that it lacks.
+    private func checkMinorChange(over inForce: CurrentConfiguration?) async throws -> [String] {
+        guard let old = inForce.flatMap({ ClusterVersions($0) }) else { return [] }
+        let check = FatalSettingCheck(cluster: cluster, old: old, retry: "run \(commands.retry)")
+        if !options.allowsRemovedSettings { try check.refuseRemoved() }
+        if !options.skipsSettingsCheck { try await check.refuseFinish(in: repository) }
+        let minor = cluster.kubernetesVersion.minor
+        // An urgent update must not wait for an API that is down.
+        guard minor > old.served.minor, !options.isUrgent else { return [] }
+        return await RemovedAPIUse(of: cluster, before: minor, in: repository, world).warnings
+    }
+
+    /// The one copy of the store's specs that is checked and published; `nil` if the request brings its own.
+    private func validatedSpecs() async throws -> [String: StoredObject]? {
+        guard request.past == nil, request.edit == nil else { return nil }
+        let specs = try await repository.authenticSpecs(cluster.name)
+        let again = try await Rehearsal(beside: repository).resolved(request.held.applied(to: specs), of: cluster.name)
+        guard again.cluster == cluster.cluster, again.groups == cluster.groups, again.bastions == cluster.bastions,
+            again.sshCredential == cluster.sshCredential
+        else {
+            throw CommandFailure(
+                "the specs of \(cluster.name) changed while they were being read",
+                remedy: "review the changes with kopslite update cluster \(cluster.name)"
+            )
+        }
+        try await LossCheck(in: repository).refuseLostGroup(
+            besides: repository.groups(of: cluster.name),
+            of: cluster.name
+        )
+        return specs
+    }
+}

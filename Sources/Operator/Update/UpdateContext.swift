@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+import Clouds
+import ClusterAPI
+import ClusterState
+import Foundation
+import Keys
+import StateStore
+
+/// What the parts of one update work on.
+struct UpdateContext: Sendable {
+    let request: UpdateRequest
+    let cloud: any Cloud
+    let world: any World
+    /// One time for everything that the update writes.
+    let now: Date
+    /// The request's cluster, with what the planning has found out about it so far.
+    var cluster: ResolvedCluster
+    /// The request's repository, or the view of it that the planning checks.
+    var repository: ClusterRepository
+
+    /// Reads nothing; throws if the cluster's cloud is not supported.
+    init(_ request: UpdateRequest, in world: any World) throws {
+        self.request = request
+        self.world = world
+        cloud = try world.cloud(for: request)
+        now = world.now
+        cluster = request.cluster
+        repository = request.repository
+    }
+
+    /// The same update without what has been found out.
+    var asRequested: UpdateContext {
+        var context = self
+        context.cluster = request.cluster
+        context.repository = request.repository
+        return context
+    }
+}
+
+/// One job within an update.
+protocol UpdatePart: Sendable {
+    var context: UpdateContext { get }
+}
+
+extension UpdatePart {
+    var request: UpdateRequest { context.request }
+    var options: UpdateOptions { request.options }
+    var cluster: ResolvedCluster { context.cluster }
+    var repository: ClusterRepository { context.repository }
+    var store: any StateStore { repository.store }
+    var layout: ClusterLayout { ClusterLayout(clusterName: cluster.name) }
+    var cloud: any Cloud { context.cloud }
+    var world: any World { context.world }
+    var now: Date { context.now }
+    var provisioner: KeyProvisioner { KeyProvisioner(repository: repository, cluster: cluster, now: now) }
+
+    var commands: UpdateCommands {
+        UpdateCommands(
+            clusterName: cluster.name,
+            leavesMachines: options.leavesMachines,
+            template: options.cloudTarget?.options ?? "",
+            past: request.past?.number,
+            deletedGroups: request.edit?.deletedGroups.sorted() ?? [],
+            overrides: [
+                "--accept-new-digests": options.acceptsNewDigests,
+                "--accept-rollback": options.acceptsRollback, "--allow-downgrade": options.allowsDowngrade,
+                Urgency.option: options.isUrgent, "--skip-preflight": options.skipsSettingsCheck,
+                "--allow-removed-settings": options.allowsRemovedSettings, "--cloudonly": options.isCloudOnly,
+            ].filter(\.value).keys.sorted() + (options.expectedDigests.map { ["--expect-digests \($0)"] } ?? []),
+            rehearsed: options.rehearsed
+        )
+    }
+
+    func kubeAPI() async throws -> any KubernetesAPI { try await world.kubeAPI(of: cluster, in: repository) }
+
+    func machines(_ lock: AssetLock, _ keyring: Keyring?) -> MachineRenderer {
+        MachineRenderer(cluster, lock, keyring, in: repository, world)
+    }
+}
