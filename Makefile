@@ -66,7 +66,7 @@ endif
 WITH_YAML = "$$(Tests/tools/python-environment corpus-venv PyYAML==6.0.3)/bin/python"
 
 SOAK := soak-api soak-releases soak-swift soak-servers soak-rules soak-packages soak-e2e soak-docker soak-long soak-conformance
-SMOKE := 010-demo 017-deep 050-offline-no-op 174-worker-replaced
+SMOKE := demo validate-deep offline-no-op worker-replaced
 
 .PHONY: help build release install deb apt-repo image dist draft-release test-image test-dist test-defaults list-areas \
 	test test-packages test-scripts test-releases check-and-scripts test-build test-servers unit component swift-tests e2e rules soak soak-status $(SOAK) \
@@ -143,7 +143,7 @@ test-image:
 test-dist: host test-tools assets test-image
 	@Tests/packaging/shipped .build/dist
 	@Tests/packaging/run
-	@KOPSLITE_BUILD=release Tests/e2e/run $(SMOKE) 086-installed 900-no-trace
+	@KOPSLITE_BUILD=release Tests/e2e/run $(SMOKE) installed-programs no-trace
 
 assets:
 	@packaging/assets/build
@@ -166,7 +166,7 @@ check-and-scripts: check test-build test-servers
 
 smoke: host
 	@Tests/tools/timed "build and assets" $(MAKE) --jobs 2 build assets
-	@KOPSLITE_BUILD=debug E2E_SMOKE=1 Tests/tools/timed "smoke test" Tests/e2e/run $(SMOKE) 900-no-trace
+	@KOPSLITE_BUILD=debug E2E_SMOKE=1 Tests/tools/timed "smoke test" Tests/e2e/run $(SMOKE) no-trace
 
 corpus:
 	@Tests/corpus --fetch

@@ -70,7 +70,7 @@ def digest(case=None, modules=()):
             continue
         if found := CASE.match(name):
             # A case may borrow files from another.
-            counts = found[1] == case or found[1].encode() in own
+            counts = found[1] == case or found[0].encode() in own
         elif found := SWIFT_MODULE.match(name):
             counts = found[1] in modules
         elif case:

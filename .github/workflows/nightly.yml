@@ -41,7 +41,7 @@ jobs:
           fetch-depth: 0
       - uses: ./.github/actions/prepare
       - uses: ./.github/actions/micromamba
-      - run: make soak ONLY=181-life
+      - run: make soak ONLY=cluster-life
       - if: failure()
         uses: actions/upload-artifact@v6
         with:

@@ -11,7 +11,7 @@ import Testing
 
 /// Every state of a unit file known to systemd, combined with everything that can be declared for the unit.
 ///
-/// `Tests/e2e/cases/100-every-kind/past` checks the same table on a real systemd.
+/// `Tests/e2e/cases/every-task-kind/past` checks the same table on a real systemd.
 struct UnitStateTests {
     /// The resulting state if `enabled` is declared true, not declared, and declared false; `nil` if it is refused.
     struct Row: Sendable, CustomTestStringConvertible {

@@ -151,7 +151,7 @@ struct OptionSamples: Sendable, CustomStringConvertible {
           --backup --lost > EtcdRestoreTests planned
           --from --yes > RecoveryTests aFileIsRestoredAndWrittenPlain
           --accept-differences > RecoveryTests aFileFromBeforeEveryReaderKeyWasChangedStillOpens
-          --accept-plain-snapshot --etcd-binaries > Tests/e2e/cases/194-recovery/run
+          --accept-plain-snapshot --etcd-binaries > Tests/e2e/cases/recovery/run
           --etcd-cluster=bogus !
         etcd backups
           --etcd-cluster=bogus !
@@ -230,8 +230,8 @@ struct OptionSamples: Sendable, CustomStringConvertible {
           --filename=none !
         init
           --address --machine --etcd-volume --ignore --wait > InitTests
-          --with-addons > Tests/e2e/cases/198-small-site/run
-          --from --keyring > Tests/e2e/cases/198-one-machine/run
+          --with-addons > Tests/e2e/cases/small-site/run
+          --from --keyring > Tests/e2e/cases/one-machine/run
           --accept-differences as recover cluster
           --kubernetes-version --etcd-version --file-repository --container-runtime --bootstrapper --networking as create cluster
           --preload-image --deep-image --channel --authorization --set --unset as create cluster
@@ -263,7 +263,7 @@ struct OptionSamples: Sendable, CustomStringConvertible {
         replace -f odd.yaml
           --validate=warn
         reset
-          --yes > Tests/e2e/cases/198-one-machine/run
+          --yes > Tests/e2e/cases/one-machine/run
         revert 1
           --yes
           --target=store --accept-rollback --allow-downgrade request
@@ -309,7 +309,7 @@ struct OptionSamples: Sendable, CustomStringConvertible {
         toolbox reader-key --role node
           --role=control-plane
         toolbox store grant alice --directory TMP --role operator --url https://a.example.com
-          --shared > Tests/e2e/cases/230-openstack/run
+          --shared > Tests/e2e/cases/openstack/run
           --directory=bogus --role=bogus --url=bogus --cluster=a.b --certificate=none !
         toolbox store revoke alice --directory TMP
           --cluster=a.b !
@@ -318,7 +318,7 @@ struct OptionSamples: Sendable, CustomStringConvertible {
         toolbox move-store
           --to --script --yes > StoreMoveTests
         toolbox store setup
-          --host --ssh-user > Tests/e2e/cases/198-growing-site/run
+          --host --ssh-user > Tests/e2e/cases/growing-site/run
           --ssh-port --address --port --holder > StoreSetupTests
         toolbox store serve
           --directory > Tests/e2e/metal

@@ -8,7 +8,7 @@ import Testing
 
 @testable import CommandTesting
 
-/// What cloud-init makes of the user-data is in the cases 085-debian-13 and 088-cloud-init.
+/// What cloud-init makes of the user-data is in the cases debian-13 and cloud-init.
 @Suite struct UserDataTests {
     private let export = "export user-data demo.example.com --instance-group nodes --host 10.0.0.7"
 

@@ -11,7 +11,7 @@ import Testing
 @testable import ClusterState
 @testable import CommandTesting
 
-/// What `validate --deep` makes of its pods' findings; the end-to-end case `017-deep` runs the pods themselves.
+/// What `validate --deep` makes of its pods' findings; the end-to-end case `validate-deep` runs the pods themselves.
 @Suite struct TrafficTests {
     private typealias Checks = [TrafficCheck.Kind: TrafficCheck]
     private static let three = ["a", "b", "c"].map { ProbedCluster.node($0) }
