@@ -101,9 +101,14 @@ def has_other_commands(page, commit):
     return commands_in(before.encode()) != commands_in(contents().get(page, b''))
 
 
+def commit_of_last_release():
+    last = (ROOT / 'Tests/releases/last').read_text().strip()
+    return subprocess.check_output([ROOT / 'Tests/releases/commit-of', last], text=True).strip()
+
+
 def changed_areas(base):
     """The areas for all that differs from a commit; by default from the upstream branch, or else from the last release."""
-    for candidate in [base] if base else ['@{upstream}', 'origin/HEAD', (ROOT / 'Tests/releases/last').read_text().strip()]:
+    for candidate in [base] if base else ['@{upstream}', 'origin/HEAD', commit_of_last_release()]:
         try:
             commit = git('merge-base', 'HEAD', candidate).strip()
         except subprocess.CalledProcessError:
