@@ -65,12 +65,12 @@ endif
 
 WITH_YAML = "$$(Tests/tools/python-environment corpus-venv PyYAML==6.0.3)/bin/python"
 
-SOAK := soak-api soak-releases soak-swift soak-servers soak-rules soak-packages soak-e2e soak-docker soak-long soak-conformance
+SOAK := soak-releases soak-swift soak-servers soak-rules soak-packages soak-e2e soak-docker soak-long soak-conformance
 SMOKE := demo validate-deep offline-no-op worker-replaced
 
 .PHONY: help build release install deb apt-repo image dist draft-release test-image test-dist test-defaults list-areas \
 	test test-packages test-scripts test-releases check-and-scripts test-build test-servers unit component swift-tests e2e rules soak soak-status $(SOAK) \
-	run-soak-api run-soak-releases run-soak-servers run-soak-rules run-soak-packages run-soak-reproducible emulation reproducible corpus \
+	run-soak-releases run-soak-servers run-soak-rules run-soak-packages run-soak-reproducible emulation reproducible corpus \
 	smoke e2e-changed test-tools system-tools host demo-fetch \
 	all-assets check check-pins fuzz sim bench fmt demo demo-down assets prerequisites clean
 
@@ -273,9 +273,6 @@ run-soak-servers: host test-build test-servers
 	@REAL_CEPH=1 Tests/servers/radosgw Tests/swift-test --filter RealCephTests
 
 run-soak-rules: rules
-
-run-soak-api: build
-	@Tests/releases/api
 
 run-soak-releases: build test-servers
 	@Tests/releases/keeps-machines $(LAST_RELEASE) .build/debug

@@ -1,4 +1,4 @@
-"""The targets and products of a checkout's Package.swift."""
+"""The targets of a checkout's Package.swift."""
 import json
 import subprocess
 import tempfile
@@ -12,7 +12,6 @@ class Manifest:
         targets = [target for target in package['targets'] if target['type'] != 'test']
         self.paths = {target['name']: target.get('path') or f'Sources/{target["name"]}' for target in targets}
         self.dependencies = {target['name']: {each['byName'][0] for each in target['dependencies'] if 'byName' in each} for target in targets}
-        self.libraries = {product['name']: product['targets'] for product in package['products'] if 'library' in product['type']}
 
     def linked(self, *targets):
         """The targets with all that they depend on."""
