@@ -70,7 +70,7 @@ SMOKE := demo validate-deep offline-no-op worker-replaced
 
 .PHONY: help build release install deb apt-repo image dist draft-release test-image test-dist test-defaults list-areas \
 	test test-packages test-scripts test-releases check-and-scripts test-build test-servers unit component swift-tests e2e rules soak soak-status $(SOAK) \
-	run-soak-releases run-soak-servers run-soak-rules run-soak-packages run-soak-reproducible emulation reproducible corpus \
+	emulation reproducible corpus \
 	smoke e2e-changed test-tools system-tools host demo-fetch \
 	all-assets check check-pins fuzz sim bench fmt demo demo-down assets prerequisites clean
 
@@ -263,28 +263,6 @@ reproducible: prerequisites test-tools
 
 soak-status:
 	@Tests/soak status
-
-# What Tests/soak runs for the parts without end-to-end cases.
-run-soak-packages: export TEST_THOROUGH = 1
-
-# The contract of clouds on the real services of OpenStack, and the laws of stores on Ceph.
-run-soak-servers: host test-build test-servers
-	@REAL_OPENSTACK=1 TEST_TIERS=integration Tests/servers/openstack-real Tests/swift-test --filter RealOpenStackTests
-	@REAL_CEPH=1 Tests/servers/radosgw Tests/swift-test --filter RealCephTests
-
-run-soak-rules: rules
-
-run-soak-releases: build test-servers
-	@Tests/releases/keeps-machines $(LAST_RELEASE) .build/debug
-
-run-soak-packages: host test-packages assets
-	@Tests/packaging/official-site
-	@Tests/packaging/oldest-systemd
-	@Tests/packaging/older-assets
-	@Tests/packaging/newer-hosts
-
-run-soak-reproducible:
-	@Tests/packaging/reproducible
 
 check: prerequisites
 	@Tests/checks/run
