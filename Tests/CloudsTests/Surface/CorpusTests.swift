@@ -46,19 +46,18 @@ struct CorpusTests {
         }
     }
 
-    private static let table = ProcessInfo.processInfo.environment["KOPS_SURFACE"]
-
-    @Test(.enabled(if: table != nil, "optional: set KOPS_SURFACE to a table of kops' fields"))
-    func surfaceTestsSetEveryRowOfTheTable() throws {
+    @Test
+    func surfaceTestsSetEveryFieldOfKops() throws {
         var known: Set<String> = []
         let types = ["Cluster": "cluster", "InstanceGroup": "instanceGroup", "SSHCredential": "sshCredential"]
         for (kind, type) in types {
             for field in SurfaceTests.fields(of: type, below: ["spec"]) { known.insert("\(kind):spec.\(field.name)") }
         }
-        let rows = try String(contentsOfFile: #require(Self.table), encoding: .utf8).split(separator: "\n").dropFirst()
+        let rows = try String(contentsOfFile: inRepository("Tests/kops-fields.txt"), encoding: .utf8)
+            .split(separator: "\n").filter { !$0.hasPrefix("#") }
         #expect(rows.count > 1300)
         for row in rows {
-            let name = String(row.prefix { $0 != "\t" }).replacing("[]", with: ".[]")
+            let name = String(row).replacing("[]", with: ".[]")
             // A few lists are set as a whole.
             let steps = name.split(separator: ".")
             let isSet = steps.indices.contains { known.contains(steps[...$0].joined(separator: ".")) }
