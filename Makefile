@@ -45,6 +45,8 @@ RELEASE := -c release $(STATIC) -Xswiftc -Osize -Xswiftc -Xfrontend -Xswiftc -fu
 	-Xswiftc -Xfrontend -Xswiftc -disable-incremental-llvm-codegen \
 	-Xcc -ffunction-sections -Xcc -fdata-sections -Xcc -ffile-prefix-map=$(CURDIR)/.build/= \
 	-Xlinker --gc-sections -Xlinker --no-export-dynamic -Xlinker -znow -Xlinker -s
+# Package.swift then has no test code. The other targets stay as they are, so no build makes another compile them again.
+COMPILE_PROGRAMS := KOPSLITE_PROGRAMS_ONLY=1 packaging/compile
 PREFIX ?= /usr/local
 # Only bash expands a tilde in PREFIX=~/…
 override PREFIX := $(patsubst ~/%,$(HOME)/%,$(PREFIX))
@@ -53,11 +55,11 @@ HOST_ARCH := $(if $(filter aarch64,$(shell uname -m)),arm64,amd64)
 ARCH := $(HOST_ARCH)
 ifeq ($(ARCH),$(HOST_ARCH))
 OPTIMISED := .build/release
-COMPILE_OPTIMISED := packaging/compile "kopslite, nodeup and protokube, optimised" $(RELEASE)
+COMPILE_OPTIMISED := $(COMPILE_PROGRAMS) "kopslite, nodeup and protokube, optimised" $(RELEASE)
 else ifeq ($(ARCH),arm64)
 OPTIMISED := .build/arm64/release
 # Another compiler has other warnings.
-COMPILE_OPTIMISED := SWIFT_BUILD=packaging/cross/swift-build packaging/compile "kopslite, nodeup and protokube for arm64" \
+COMPILE_OPTIMISED := SWIFT_BUILD=packaging/cross/swift-build $(COMPILE_PROGRAMS) "kopslite, nodeup and protokube for arm64" \
 	$(subst -Xswiftc -warnings-as-errors,,$(RELEASE))
 else
 $(error ARCH=$(ARCH) cannot be built on $(HOST_ARCH); use ARCH=arm64, or leave it out for this host)
@@ -72,10 +74,10 @@ SMOKE := demo validate-deep offline-no-op worker-replaced
 	test test-packages test-scripts test-releases check-and-scripts test-build test-servers unit component swift-tests e2e rules soak soak-status $(SOAK) \
 	emulation reproducible corpus \
 	smoke e2e-changed test-tools system-tools host demo-fetch \
-	all-assets check check-pins fuzz sim bench fmt demo demo-down assets prerequisites clean
+	all-assets check check-pins fuzz simulator sim bench fmt demo demo-down assets prerequisites clean
 
 build: prerequisites
-	@packaging/compile "kopslite, nodeup and protokube" $(DEBUG)
+	@$(COMPILE_PROGRAMS) "kopslite, nodeup and protokube" $(DEBUG)
 	@packaging/baseline/check .build/debug
 
 help:
@@ -242,8 +244,11 @@ e2e-changed:
 	@packaging/tools python3
 	@Tests/soak changed $(BASE)
 
+simulator: prerequisites
+	@packaging/compile "the simulator of etcd" $(RELEASE) --product SimulateEtcd
+
 # A sample of `make sim`.
-rules: release
+rules: simulator
 	.build/release/SimulateEtcd --mutations --schedules 2000
 	.build/release/SimulateEtcd --schedules 1000
 
@@ -277,8 +282,7 @@ fuzz: prerequisites
 	@Tests/fuzz/run store
 
 # The etcd manager among faults: first without each safety rule in turn, then with all of them.
-sim: prerequisites
-	swift build $(RELEASE) --product SimulateEtcd
+sim: simulator
 	.build/release/SimulateEtcd --mutations --schedules 20000
 	.build/release/SimulateEtcd --schedules $(SCHEDULES)
 

@@ -412,6 +412,9 @@ let testTargets: [Target] = [
     tests("KopsLite", commands + ["CommandTesting"], resources: [.copy("Golden")]),
 ]
 
+/// A plain build would compile the fakes and the simulator, so `make` hides all test code when it builds the programs.
+let testCode = Context.environment["KOPSLITE_PROGRAMS_ONLY"] == "1" ? [] : testTargets + staticEntryPoint
+
 let cloudTargets: [Target] = clouds.flatMap { halves(of: $0.key, embedding: $0.value) } + ticketClouds.map(provider)
 
 let package = Package(
@@ -443,8 +446,7 @@ let package = Package(
         dependency("https://github.com/swiftlang/swift-subprocess", from: "1.0.2", traits: []),
     ],
     targets: [
-        headerTargets, sharedTargets, machineTargets, operatorTargets, cloudTargets, libraryTargets, testTargets,
-        staticEntryPoint,
+        headerTargets, sharedTargets, machineTargets, operatorTargets, cloudTargets, libraryTargets, testCode,
     ].flatMap(\.self),
     swiftLanguageModes: [.v6]
 )
