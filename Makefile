@@ -45,6 +45,8 @@ RELEASE := -c release $(STATIC) -Xswiftc -Osize -Xswiftc -Xfrontend -Xswiftc -fu
 	-Xswiftc -Xfrontend -Xswiftc -disable-incremental-llvm-codegen \
 	-Xcc -ffunction-sections -Xcc -fdata-sections -Xcc -ffile-prefix-map=$(CURDIR)/.build/= \
 	-Xlinker --gc-sections -Xlinker --no-export-dynamic -Xlinker -znow -Xlinker -s
+# Package.swift then has no test code. The other targets stay as they are, so no build makes another compile them again.
+COMPILE_PROGRAMS := KOPSLITE_PROGRAMS_ONLY=1 packaging/compile
 PREFIX ?= /usr/local
 # Only bash expands a tilde in PREFIX=~/…
 override PREFIX := $(patsubst ~/%,$(HOME)/%,$(PREFIX))
@@ -53,11 +55,11 @@ HOST_ARCH := $(if $(filter aarch64,$(shell uname -m)),arm64,amd64)
 ARCH := $(HOST_ARCH)
 ifeq ($(ARCH),$(HOST_ARCH))
 OPTIMISED := .build/release
-COMPILE_OPTIMISED := packaging/compile "kopslite, nodeup and protokube, optimised" $(RELEASE)
+COMPILE_OPTIMISED := $(COMPILE_PROGRAMS) "kopslite, nodeup and protokube, optimised" $(RELEASE)
 else ifeq ($(ARCH),arm64)
 OPTIMISED := .build/arm64/release
 # Another compiler has other warnings.
-COMPILE_OPTIMISED := SWIFT_BUILD=packaging/cross/swift-build packaging/compile "kopslite, nodeup and protokube for arm64" \
+COMPILE_OPTIMISED := SWIFT_BUILD=packaging/cross/swift-build $(COMPILE_PROGRAMS) "kopslite, nodeup and protokube for arm64" \
 	$(subst -Xswiftc -warnings-as-errors,,$(RELEASE))
 else
 $(error ARCH=$(ARCH) cannot be built on $(HOST_ARCH); use ARCH=arm64, or leave it out for this host)
@@ -65,17 +67,17 @@ endif
 
 WITH_YAML = "$$(Tests/tools/python-environment corpus-venv PyYAML==6.0.3)/bin/python"
 
-SOAK := soak-api soak-releases soak-swift soak-servers soak-rules soak-packages soak-e2e soak-docker soak-long soak-conformance
-SMOKE := 010-demo 017-deep 050-offline-no-op 174-worker-replaced
+SOAK := soak-releases soak-swift soak-servers soak-rules soak-packages soak-e2e soak-docker soak-long soak-conformance
+SMOKE := demo validate-deep offline-no-op worker-replaced
 
 .PHONY: help build release install deb apt-repo image dist draft-release test-image test-dist test-defaults list-areas \
 	test test-packages test-scripts test-releases check-and-scripts test-build test-servers unit component swift-tests e2e rules soak soak-status $(SOAK) \
-	run-soak-api run-soak-releases run-soak-servers run-soak-rules run-soak-packages run-soak-reproducible emulation reproducible corpus \
+	emulation reproducible corpus \
 	smoke e2e-changed test-tools system-tools host demo-fetch \
-	all-assets check check-pins fuzz sim bench fmt demo demo-down assets prerequisites clean
+	all-assets check check-pins fuzz simulator sim bench fmt demo demo-down assets prerequisites clean
 
 build: prerequisites
-	@packaging/compile "kopslite, nodeup and protokube" $(DEBUG)
+	@$(COMPILE_PROGRAMS) "kopslite, nodeup and protokube" $(DEBUG)
 	@packaging/baseline/check .build/debug
 
 help:
@@ -143,7 +145,7 @@ test-image:
 test-dist: host test-tools assets test-image
 	@Tests/packaging/shipped .build/dist
 	@Tests/packaging/run
-	@KOPSLITE_BUILD=release Tests/e2e/run $(SMOKE) 086-installed 900-no-trace
+	@KOPSLITE_BUILD=release Tests/e2e/run $(SMOKE) installed-programs no-trace
 
 assets:
 	@packaging/assets/build
@@ -166,7 +168,7 @@ check-and-scripts: check test-build test-servers
 
 smoke: host
 	@Tests/tools/timed "build and assets" $(MAKE) --jobs 2 build assets
-	@KOPSLITE_BUILD=debug E2E_SMOKE=1 Tests/tools/timed "smoke test" Tests/e2e/run $(SMOKE) 900-no-trace
+	@KOPSLITE_BUILD=debug E2E_SMOKE=1 Tests/tools/timed "smoke test" Tests/e2e/run $(SMOKE) no-trace
 
 corpus:
 	@Tests/corpus --fetch
@@ -242,8 +244,11 @@ e2e-changed:
 	@packaging/tools python3
 	@Tests/soak changed $(BASE)
 
+simulator: prerequisites
+	@packaging/compile "the simulator of etcd" $(RELEASE) --product SimulateEtcd
+
 # A sample of `make sim`.
-rules: release
+rules: simulator
 	.build/release/SimulateEtcd --mutations --schedules 2000
 	.build/release/SimulateEtcd --schedules 1000
 
@@ -264,31 +269,6 @@ reproducible: prerequisites test-tools
 soak-status:
 	@Tests/soak status
 
-# What Tests/soak runs for the parts without end-to-end cases.
-run-soak-packages: export TEST_THOROUGH = 1
-
-# The contract of clouds on the real services of OpenStack, and the laws of stores on Ceph.
-run-soak-servers: host test-build test-servers
-	@REAL_OPENSTACK=1 TEST_TIERS=integration Tests/servers/openstack-real Tests/swift-test --filter RealOpenStackTests
-	@REAL_CEPH=1 Tests/servers/radosgw Tests/swift-test --filter RealCephTests
-
-run-soak-rules: rules
-
-run-soak-api: build
-	@Tests/releases/api
-
-run-soak-releases: build test-servers
-	@Tests/releases/keeps-machines $(LAST_RELEASE) .build/debug
-
-run-soak-packages: host test-packages assets
-	@Tests/packaging/official-site
-	@Tests/packaging/oldest-systemd
-	@Tests/packaging/older-assets
-	@Tests/packaging/newer-hosts
-
-run-soak-reproducible:
-	@Tests/packaging/reproducible
-
 check: prerequisites
 	@Tests/checks/run
 
@@ -302,8 +282,7 @@ fuzz: prerequisites
 	@Tests/fuzz/run store
 
 # The etcd manager among faults: first without each safety rule in turn, then with all of them.
-sim: prerequisites
-	swift build $(RELEASE) --product SimulateEtcd
+sim: simulator
 	.build/release/SimulateEtcd --mutations --schedules 20000
 	.build/release/SimulateEtcd --schedules $(SCHEDULES)
 

@@ -70,7 +70,7 @@ def digest(case=None, modules=()):
             continue
         if found := CASE.match(name):
             # A case may borrow files from another.
-            counts = found[1] == case or found[1].encode() in own
+            counts = found[1] == case or found[0].encode() in own
         elif found := SWIFT_MODULE.match(name):
             counts = found[1] in modules
         elif case:
@@ -101,9 +101,14 @@ def has_other_commands(page, commit):
     return commands_in(before.encode()) != commands_in(contents().get(page, b''))
 
 
+def commit_of_last_release():
+    last = (ROOT / 'Tests/releases/last').read_text().strip()
+    return subprocess.check_output([ROOT / 'Tests/releases/commit-of', last], text=True).strip()
+
+
 def changed_areas(base):
     """The areas for all that differs from a commit; by default from the upstream branch, or else from the last release."""
-    for candidate in [base] if base else ['@{upstream}', 'origin/HEAD', (ROOT / 'Tests/releases/last').read_text().strip()]:
+    for candidate in [base] if base else ['@{upstream}', 'origin/HEAD', commit_of_last_release()]:
         try:
             commit = git('merge-base', 'HEAD', candidate).strip()
         except subprocess.CalledProcessError:
