@@ -1,38 +1,46 @@
 // SPDX-License-Identifier: Apache-2.0
 import AWSMachine
+import CloudClients
 import CloudObjects
+package import Clouds
+package import ClusterAPI
 import Core
+import ObjectStores
 
-/// Refuses a plan that the caller's policies or the account's quotas would certainly stop halfway.
+/// Finds the permissions and quotas that an account certainly lacks, for a plan or for a cluster's whole life.
 ///
 /// Each of its calls may fail, which only leaves that question open.
 struct AccountCheck {
-    private let account: AWSAccount
     private let client: AWSClient
-    /// A plan that is only shown gets notes instead of a refusal: somebody else may apply it, or later.
-    private let isPreview: Bool
+    /// The answer to `GetCallerIdentity`.
+    private let caller: AWSAnswer
+    private var principal: Principal? { Principal(caller: caller["Arn"]) }
 
-    init(_ account: AWSAccount, isPreview: Bool) {
-        self.account = account
-        var impatient = account.client
-        impatient.attempts = 3
-        self.client = impatient
-        self.isPreview = isPreview
+    init(_ client: AWSClient, identify: (AWSClient) async throws -> AWSAnswer) async throws {
+        var client = client
+        client.attempts = 3
+        self.client = client
+        caller = try await identify(client)
     }
 
-    /// Returns the plan, with notes on what may stop it.
-    func run(on changes: [PlanEntry]) async throws -> [PlanEntry] {
-        let actions = Set(changes.flatMap { NeededPermissions.of($0) })
+    /// Refuses a plan that would certainly stop halfway, and returns any other with notes on what may stop it.
+    ///
+    /// A plan that is only shown gets notes instead of a refusal: somebody else may apply it, or later.
+    static func check(_ changes: [PlanEntry], in account: AWSAccount, isPreview: Bool) async throws -> [PlanEntry] {
+        let actions = Set(changes.flatMap { PermissionTable.actions(for: $0) })
         guard !actions.isEmpty else { return changes }
-        let caller = try await ifPossible { try await account.caller(asking: client) }
-        guard let caller else { return changes }
-        let (doubted, missing) = try await denied(among: actions, of: changes, to: caller["Arn"])
-        var plan = Self.noting(missing, isCertain: true, in: changes)
-        plan = Self.noting(doubted.subtracting(missing), isCertain: false, in: plan)
+        let check = try await ifPossible { try await Self(account.client) { try await account.caller(asking: $0) } }
+        guard let check else { return changes }
+        let (doubted, missing) = try await check.denied(among: actions, of: changes, refusing: !isPreview)
+        var plan = noting(missing, isCertain: true, in: changes)
+        plan = noting(doubted.subtracting(missing), isCertain: false, in: plan)
         for quota in Quota.all {
-            guard let excess = try await excess(over: quota, of: changes, in: caller["Account"]),
+            let own = changes.filter { $0.kind == quota.kind }
+            let added = own.count { $0.action == .create } - own.count { $0.action == .delete }
+            guard let excess = try await check.excess(over: quota, adding: added)?.text,
                 let place = plan.firstIndex(where: { $0.kind == quota.kind && $0.action == .create })
             else { continue }
+            guard isPreview else { throw refusal(of: excess, over: quota) }
             let note = "a quota is too low: \(excess)"
             plan[place].notes.append(note)
             plan[place].obstacles.append(note)
@@ -42,7 +50,7 @@ struct AccountCheck {
 
     /// Those of some actions that the caller certainly lacks.
     func missing(among actions: Set<String>) async throws -> Set<String> {
-        try await denied(among: actions, of: [], to: account.caller()["Arn"]).missing
+        try await denied(among: actions, of: [], refusing: false).missing
     }
 
     /// Names each action at the first change that needs it.
@@ -50,7 +58,7 @@ struct AccountCheck {
         var rest = actions
         return changes.map { change in
             var change = change
-            let own = rest.intersection(NeededPermissions.of(change))
+            let own = rest.intersection(PermissionTable.actions(for: change))
             rest.subtract(own)
             guard !own.isEmpty else { return change }
             let note = "the caller \(isCertain ? "lacks" : "may lack") \(own.sorted().joined(separator: ", "))"
@@ -64,25 +72,27 @@ struct AccountCheck {
     private func denied(
         among actions: Set<String>,
         of changes: [PlanEntry],
-        to caller: String
+        refusing: Bool
     ) async throws -> (doubted: Set<String>, missing: Set<String>) {
-        guard let principal = Principal(caller: caller) else { return ([], []) }
+        guard let principal else { return ([], []) }
         var doubted = try await ifPossible { try await principal.doubted(among: actions, client) } ?? []
-        if doubted.contains(NeededPermissions.linking), try await !lacksLinkedRole(for: changes) {
-            doubted.remove(NeededPermissions.linking)
+        if doubted.contains(PermissionTable.linking), try await !lacksLinkedRole(for: changes) {
+            doubted.remove(PermissionTable.linking)
         }
         guard !doubted.isEmpty else { return ([], []) }
         let policies = try await ifPossible { try await principal.policies(client) }
         guard let policies else { return (doubted, []) }
         let missing: Set<String> = doubted.filter { policies.omit($0) || policies.forbid($0) }
-        guard missing.isEmpty || isPreview else { throw Self.refusal(of: missing.sorted(), by: policies, of: caller) }
+        guard missing.isEmpty || !refusing else {
+            throw Self.refusal(of: missing.sorted(), by: policies, of: caller["Arn"])
+        }
         // The simulator is not told the names of the secrets, to which the printed policy is limited.
         return (doubted.filter { !OperatorPolicy.isScoped($0) || missing.contains($0) }, missing)
     }
 
     /// Whether IAM says that a service has not been used in the account yet.
     private func lacksLinkedRole(for changes: [PlanEntry]) async throws -> Bool {
-        let roles = changes.filter { $0.action == .create }.compactMap { NeededPermissions.linkedRoles[$0.kind] }
+        let roles = changes.filter { $0.action == .create }.compactMap { PermissionTable.linkedRoles[$0.kind] }
         for role in Set(roles).sorted() {
             let isMissing = try await ifPossible {
                 try await client.unlessAbsent { try await $0.call(.iam, "GetRole", ["RoleName": .string(role)]) } == nil
@@ -107,11 +117,8 @@ struct AccountCheck {
         )
     }
 
-    private func excess(over quota: Quota, of changes: [PlanEntry], in account: String) async throws -> String? {
-        let excess: String? = try await ifPossible { try await quota.excess(of: changes, in: account, client) }
-        guard let excess else { return nil }
-        if isPreview { return excess }
-        throw Failure(
+    private static func refusal(of excess: String, over quota: Quota) -> Failure {
+        Failure(
             .permanent,
             code: "aws-quota",
             "a quota is too low: \(excess)",
@@ -120,7 +127,116 @@ struct AccountCheck {
         )
     }
 
-    private func ifPossible<Value>(_ calls: () async throws -> Value?) async throws -> Value? {
-        do { return try await calls() } catch let error where !(error is CancellationError) { return nil }
+    private func excess(over quota: Quota, adding added: Int) async throws -> AccountSurvey.Lack? {
+        try await ifPossible { try await quota.excess(adding: added, in: caller["Account"], client) }
     }
+}
+
+/// Each question is asked by itself, so that one denial hides no other lack.
+extension AccountCheck {
+    /// A policy of a user or a role cannot lack an action that only a resource's own policy allows, so S3 is left out.
+    fileprivate func surveyPermissions(for purposes: Set<OperatorPolicy.Purpose>, in result: inout AccountSurvey) async
+    {
+        guard let principal else { return }
+        let needed = PermissionTable.actions(for: purposes)
+        let policies: IdentityPolicies
+        do {
+            policies = try await principal.policies(client)
+        } catch {
+            guard (error as? Failure)?.isCloudDenial == true else { return }
+            let all = needed + PermissionTable.actions(for: [.checks])
+            result.grantOfAll = principal.command(granting: OperatorPolicy.document(allowing: all))
+            return result.notes.append(
+                "the caller may not read its own policies; for all that it needs, run kopslite toolbox policy"
+            )
+        }
+        let forbidden = needed.filter(policies.forbid)
+        if !forbidden.isEmpty {
+            let text = "a policy of \(caller["Arn"]) denies \(forbidden.joined(separator: ", ")); remove that denial"
+            result.lacks.append(AccountSurvey.Lack(text))
+        }
+        let missing = needed.filter(policies.omit)
+        guard !missing.isEmpty else { return }
+        // With these, the next attempt can ask what this one may not.
+        let granted = missing + PermissionTable.actions(for: [.checks]).filter(policies.omit)
+        result.lacks.append(
+            AccountSurvey.Lack(
+                "\(caller["Arn"]) may not call \(missing.joined(separator: ", "))",
+                commands: [principal.command(granting: OperatorPolicy.document(allowing: granted))]
+            )
+        )
+    }
+
+    fileprivate func surveyNetworkQuotas(of cluster: ResolvedCluster, in result: inout AccountSurvey) async {
+        let spec = cluster.cluster.spec
+        let exits = Dictionary(grouping: spec.subnets.filter { $0.type == .private && $0.id == nil }, by: \.zone)
+        let added = [
+            VPC.kind: spec.networkID == nil ? 1 : 0, ElasticIP.kind: exits.values.count { $0[0].egress == nil },
+        ]
+        for quota in Quota.all {
+            if let lack = try? await excess(over: quota, adding: added[quota.kind, default: 0]) {
+                result.lacks.append(lack)
+            }
+        }
+    }
+
+    fileprivate func surveyProcessors(of cluster: ResolvedCluster, in result: inout AccountSurvey) async {
+        for quota in ProcessorQuota.all {
+            do {
+                try await quota.check(cluster, client, in: &result)
+            } catch {
+                let reason = (error as? Failure)?.message ?? "\(error)"
+                result.notes.append("the quota of vCPUs for \(quota.title) instances was not checked: \(reason)")
+            }
+        }
+    }
+
+    fileprivate func surveyDiscoveryStore(of cluster: ResolvedCluster, in result: inout AccountSurvey) async {
+        guard let location = cluster.cluster.discoveryLocation else { return }
+        do {
+            _ = try await PublicFolder(location.url, owner: caller["Account"], client: client)
+                .stored(DiscoveryStore.keysName)
+        } catch let failure as Failure where failure.isCloudDenial {
+            let policy = OperatorPolicy.document(allowing: [], in: BucketLocation(url: location.url).map { [$0] } ?? [])
+            result.lacks.append(
+                AccountSurvey.Lack(
+                    "\(caller["Arn"]) may not read the discovery store \(location.url)",
+                    commands: principal.map { [$0.command(granting: policy)] } ?? []
+                )
+            )
+        } catch {
+            guard (error as? Failure)?.code == "aws-bucket-missing" else { return }
+            result.lacks.append(
+                AccountSurvey.Lack(
+                    "\(client.region) has no bucket for the discovery store \(location.url)",
+                    commands: [location.creation(in: client.region)]
+                )
+            )
+        }
+    }
+}
+
+extension AWSCloud: AccountSurveying {
+    package func survey(
+        for cluster: ResolvedCluster,
+        at stage: AccountSurvey.Stage,
+        sharesKeyring: Bool
+    ) async -> AccountSurvey {
+        guard checksAccount, let client = try? await client(cluster.name),
+            let check = try? await AccountCheck(client, identify: { try await $0.call(.sts, "GetCallerIdentity", [:]) })
+        else { return AccountSurvey() }
+        var survey = AccountSurvey()
+        let purposes = OperatorPolicy.purposes(of: cluster, sharesKeyring: sharesKeyring)
+        await check.surveyPermissions(for: purposes, in: &survey)
+        if stage != .existing { await check.surveyProcessors(of: cluster, in: &survey) }
+        if stage == .unplanned {
+            await check.surveyNetworkQuotas(of: cluster, in: &survey)
+            await check.surveyDiscoveryStore(of: cluster, in: &survey)
+        }
+        return survey
+    }
+}
+
+private func ifPossible<Value>(_ calls: () async throws -> Value?) async throws -> Value? {
+    do { return try await calls() } catch let error where !(error is CancellationError) { return nil }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import AWSMachine
 import CloudObjects
+import Clouds
 import ClusterAPI
 import Core
 
@@ -19,27 +20,16 @@ struct Quota: Sendable {
     let service: String
     let code: String
 
-    /// Why some changes do not fit; `nil` if they do.
-    func excess(of changes: [PlanEntry], in account: String, _ client: AWSClient) async throws -> String? {
-        let actions = changes.filter { $0.kind == kind }.map(\.action)
-        let added = actions.filter { $0 == .create }.count - actions.filter { $0 == .delete }.count
-        return try await excess(adding: added, in: account, client)?.text
-    }
-
     /// Why some more do not fit, and the command that asks for room; `nil` if they do.
-    func excess(
-        adding added: Int,
-        in account: String,
-        _ client: AWSClient
-    ) async throws -> (text: String, request: String)? {
+    func excess(adding added: Int, in account: String, _ client: AWSClient) async throws -> AccountSurvey.Lack? {
         guard added > 0 else { return nil }
         let used = try await usage(by: account, client)
         guard used + added > Self.initial else { return nil }
         guard let limit = try await Self.value(code, of: service, client), used + added > limit
         else { return nil }
-        return (
+        return AccountSurvey.Lack(
             "\(client.region) has \(used) of the \(limit) \(title) that its quota allows, and the plan adds \(added)",
-            Self.request(for: used + added, of: code, service: service, in: client.region)
+            commands: [Self.request(for: used + added, of: code, service: service, in: client.region)]
         )
     }
 

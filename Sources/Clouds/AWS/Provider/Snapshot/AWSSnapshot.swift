@@ -57,7 +57,7 @@ struct AWSSnapshot: OwnedSnapshot {
         let tagging = try await subnetTagging(for: desired)
         let own = work.target.changes.map { DHCPAssociation.explained($0, among: networks) }
         let checked =
-            cloud.checksAccount ? try await AccountCheck(account, isPreview: cloud.isPreview).run(on: own) : own
+            cloud.checksAccount ? try await AccountCheck.check(own, in: account, isPreview: cloud.isPreview) : own
         let warnings = try await warnings(about: desired) + (tagging?.warnings ?? []) + work.warnings
         let changes = (checked + (tagging?.edits.map(\.entry) ?? [])).warning(of: warnings)
         return try (changes + (files?.changes() ?? [])).sorted()

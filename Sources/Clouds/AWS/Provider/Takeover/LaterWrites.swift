@@ -27,7 +27,8 @@ struct LaterWrites {
     func refusals() async throws -> [String] {
         let targets = found.objects.compactMap { $0 as? AutoscalingGroup }.flatMap(\.targetGroups.all)
         let actions = Self.actions.union(targets.contains(where: \.isOfKopsController) ? Self.balancingActions : [])
-        var lines = try await AccountCheck(found.account, isPreview: true).missing(among: actions).sorted().map {
+        let check = try await AccountCheck(found.account.client) { _ in try await found.account.caller() }
+        var lines = try await check.missing(among: actions).sorted().map {
             "the caller lacks \($0), which the takeover needs later; add it to the caller's policy"
         }
         for (action, parameters) in dryRuns {
