@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import Addons
+import Core
 import EtcdManager
 import FoundationEssentials
 import HTTP
@@ -47,7 +48,7 @@ struct Run: Sendable {
         let store = IdleStore(
             url: boot.store,
             layout: layout,
-            now: Stopwatch(clock).elapsed,
+            now: clock.stopwatch(),
             authenticated: { AuthenticatedStore($0, keys: nodeState, witness: witness) },
             open: { try open(boot.store) }
         )
@@ -139,7 +140,7 @@ struct Run: Sendable {
                 BackupCopier(of: place, leads: { [runner = steps.runner] in await runner.leads }, open: open)
             }
             steps += [
-                BackupCopyStep(copiers: copiers, job: BackgroundJob(on: copying), now: Stopwatch(clock).elapsed),
+                BackupCopyStep(copiers: copiers, job: BackgroundJob(on: copying), now: clock.stopwatch()),
                 RecoveryCopyStep(nodeState: nodeState, clusterState: clusterState, job: BackgroundJob(on: keeping)),
             ]
             // Workers wait for the turns, so nothing but the API server comes before them.
@@ -224,7 +225,7 @@ struct Run: Sendable {
         _ recess: AddressSuspension
     ) -> [EtcdPlace] {
         let programs = EtcdVersionCache(runner: runner)
-        let now = Stopwatch(clock).elapsed
+        let now = clock.stopwatch()
         let declared = DeclaredMembers(clusterState: clusterState, now: now)
         let turn = controlPlaneTurn()
         return names.map { name in

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
+import Core
 import FoundationEssentials
 import NodeTesting
 import StateStore
@@ -33,7 +34,7 @@ import Testing
         try await fixture.seal()
         let inputs = try await fixture.nodeState.inputs()
         let etcd = try await fixture.nodeState.etcd("main")
-        let declared = DeclaredMembers(clusterState: fixture.clusterState, now: Stopwatch(clock).elapsed)
+        let declared = DeclaredMembers(clusterState: fixture.clusterState, now: clock.stopwatch())
         func members() async -> String {
             clock.advance(by: .seconds(10))
             let (names, generation) = await declared.members(of: etcd, after: inputs)

@@ -26,7 +26,7 @@ struct MemberTurnTests {
             turn: api.turn,
             identity: machine,
             address: machine,
-            now: Stopwatch(clock).elapsed
+            now: clock.stopwatch()
         )
     }
 

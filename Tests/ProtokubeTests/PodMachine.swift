@@ -76,7 +76,7 @@ struct PodMachine {
         )
         var boot = Bench.boot
         boot.instance = name
-        let elapsed = Stopwatch(clock).elapsed
+        let elapsed = clock.stopwatch()
         recovery = PodRecovery(
             pods: pods,
             logs: PodLogs(node: node),
@@ -114,7 +114,7 @@ struct PodMachine {
             api: server,
             hostname: { turn.identity },
             date: { Date(timeIntervalSince1970: 1000) },
-            now: Stopwatch(clock).elapsed
+            now: clock.stopwatch()
         )
         return ControllerRestartStep(api: server, pods: pods, turn: turn, recovery: recovery, leadership: leadership) {
             _ in

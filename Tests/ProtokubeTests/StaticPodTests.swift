@@ -276,7 +276,7 @@ import Turns
             api: machine.server,
             pods: machine.pods,
             etcdServes: { serves.value == true },
-            now: Stopwatch(machine.clock).elapsed
+            now: machine.clock.stopwatch()
         )
         machine.server.answer(Self.silent)
         serves.value = false

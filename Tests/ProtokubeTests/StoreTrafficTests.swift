@@ -78,7 +78,7 @@ import Testing
         for _ in 0..<2 { _ = try await machine.run.run(once: true) }
         let (fixture, clock) = (machine.fixture, machine.clock)
         let store = CountingStore(fixture.store)
-        let now = Stopwatch(clock).elapsed
+        let now = clock.stopwatch()
         let idle = IdleStore(url: store.url, layout: fixture.layout, now: now) { store }
         let state = ClusterState(boot: Bench.boot) { idle }
         let site = machine.run.etcdPlaces(state, ["main"], BackgroundQueue(), AddressSuspension())[0]

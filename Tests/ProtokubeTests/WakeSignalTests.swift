@@ -22,10 +22,10 @@ import Testing
             tools: RunTests.Clean(),
             probe: { _ in (20 << 30, 10 << 30) },
             http: CurlClient(),
-            now: Stopwatch(bench.clock).elapsed,
+            now: bench.clock.stopwatch(),
             backgroundQueue: BackgroundQueue(),
             programs: EtcdVersionCache(),
-            declared: DeclaredMembers(clusterState: fixture.clusterState, now: Stopwatch(bench.clock).elapsed)
+            declared: DeclaredMembers(clusterState: fixture.clusterState, now: bench.clock.stopwatch())
         )
     }
 

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import NodeOS
 import NodeTesting
 import Testing
@@ -25,7 +26,7 @@ import Testing
     /// A keepalive that begins long after the clock's start, as most do.
     func keepalive() -> WatchdogKeepalive {
         clock.advance(by: .seconds(10_000))
-        return WatchdogKeepalive(bench.reporter(), now: Stopwatch(clock).elapsed)
+        return WatchdogKeepalive(bench.reporter(), now: clock.stopwatch())
     }
 
     /// Counts the watchdog messages during `duration`, with one possible each minute.

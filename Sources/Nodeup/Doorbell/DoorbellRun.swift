@@ -28,7 +28,7 @@ struct DoorbellRun: Sendable {
     func run() async {
         let (changes, change) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
         async let _ = watch.watchBell(on: clock) { change.yield() }
-        let elapsed = Wait(on: clock).elapsed
+        let elapsed = clock.stopwatch()
         var filter = DoorbellFilter { [role] in role == .node ? .random(in: 0..<1) : 0 }
         var nodeWatch: Task<Void, Never>?
         var alarm: Task<Void, any Error>?

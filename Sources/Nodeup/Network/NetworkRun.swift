@@ -45,7 +45,7 @@ struct NetworkRun {
             turn.yield()
         }
         async let _ = Self.tick(turn, on: clock)
-        let elapsed = Wait(on: clock).elapsed
+        let elapsed = clock.stopwatch()
         var (routes, last) = (PodRoutes?.none, Attempt?.none)
         var (said, worked) = (String?.none, Duration.zero)
         for await _ in turns {

@@ -13,7 +13,7 @@ struct AddonsStep: Step {
     private let source: AddonSource
     private let cluster: any AddonCluster
     private let clock: any Clock<Duration>
-    private let stopwatch: Stopwatch
+    private let elapsed: @Sendable () -> Duration
     /// Receives the generation that is followed, and why no newer one could be read.
     private let follows: @Sendable (Int, Failure?) async -> Void
     private let schedule = SharedValue<AddonSchedule>()
@@ -39,7 +39,7 @@ struct AddonsStep: Step {
         (self.isEssential, self.source, self.cluster, self.clock, self.follows) = (
             isEssential, source, cluster, clock, follows
         )
-        stopwatch = Stopwatch(clock)
+        elapsed = clock.stopwatch()
     }
 
     /// An add-on that the API server refuses must not keep machines from being repaired.
@@ -51,7 +51,7 @@ struct AddonsStep: Step {
         if published.awaitedMinor != awaitedMinor.value { schedule.value = nil }
         awaitedMinor.value = published.awaitedMinor
         var next = schedule.value ?? AddonSchedule()
-        let (isDue, again) = (next.isDue(at: stopwatch.elapsed(), generation: published.generation), failed.value ?? [])
+        let (isDue, again) = (next.isDue(at: elapsed(), generation: published.generation), failed.value ?? [])
         guard isDue || !again.isEmpty else { return }
         let set = try published.addonSet()
         var reconciler = AddonReconciler(set, in: cluster, clock: clock)
@@ -70,7 +70,7 @@ struct AddonsStep: Step {
         failed.value = outcomes.filter { $0.failure != nil }.map(\.key)
         // A pass that could not be recorded is repeated whole.
         if isDue, failed.value?.contains(AddonInventory.reference.name) != true {
-            next.finished(at: stopwatch.elapsed(), generation: published.generation, succeeded: true)
+            next.finished(at: elapsed(), generation: published.generation, succeeded: true)
         }
         schedule.value = next
         if let failure = failure(of: outcomes, among: set.addons.count { isMine($0.key) }) { throw failure }

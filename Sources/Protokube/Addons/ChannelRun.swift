@@ -110,10 +110,10 @@ struct ChannelRun {
     }
 
     private func becomesReady(_ set: AddonSet, within limit: Duration) async throws -> Bool {
-        let stopwatch = Stopwatch(clock)
+        let elapsed = clock.stopwatch()
         for object in set.addons.flatMap(\.references) where ObjectHealth.path(of: object) != nil {
             while let problem = try await client.find(object).map(ObjectHealth.problem) ?? "does not exist" {
-                guard stopwatch.elapsed() < limit else {
+                guard elapsed() < limit else {
                     note(
                         "error: after \(limit.components.seconds) s, \(object) \(problem); see its events with kubectl describe"
                     )

@@ -52,7 +52,7 @@ struct AddressKeeper: Sendable {
     func run() async {
         // An address left over from an earlier run has no valid lease.
         note { try link.drop() }
-        let elapsed = Stopwatch(clock).elapsed
+        let elapsed = clock.stopwatch()
         var turn = Turn(election: AddressElection(identity: identity, timing: timing))
         recess.keep(true)
         defer { recess.keep(false) }

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import KnownPlatforms
 import NodeAPI
 
@@ -20,7 +21,7 @@ extension Run {
                     store: (state, fresh),
                     cloud: boot.services,
                     runner: runner,
-                    now: Stopwatch(clock).elapsed
+                    now: clock.stopwatch()
                 )
             )
         }

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import EtcdManager
 import HTTP
 import Logging
@@ -27,7 +28,7 @@ struct EtcdRun: Sendable {
         let file = EtcdMachineFile(config, node: node)
         let machine = try await file.machine()
         let wakeSignal = WakeSignal()
-        let now = Stopwatch(clock).elapsed
+        let now = clock.stopwatch()
         // sd_booted(3).
         let isSystemd = try await node.status(of: "/run/systemd/system") != nil
         let programs = EtcdVersionCache(runner: runner)

@@ -72,7 +72,7 @@ struct EtcdStartCommand: AsyncParsableCommand {
             try await node.write([], to: PeerExchange.order(for: name), attributes: .init(mode: 0o600))
         }
         say("Waiting for protokube to start \(subject).")
-        let elapsed = Stopwatch(clock).elapsed
+        let elapsed = clock.stopwatch()
         while try await !stopped().isEmpty {
             guard elapsed() < Self.timeout else {
                 // An order that has had no effect must not have one days later.

@@ -62,6 +62,6 @@ extension Run {
             runner: runner,
             log: log
         )
-        return MaintenanceStep(site: site, decides: decides, elapsed: Stopwatch(clock).elapsed)
+        return MaintenanceStep(site: site, decides: decides, elapsed: clock.stopwatch())
     }
 }

@@ -42,19 +42,19 @@ struct Pipeline: Sendable {
     }
 
     private func loop(until end: @Sendable ([StepState]) -> Ending?) async throws -> Ending {
-        let stopwatch = Stopwatch(clock)
+        let elapsed = clock.stopwatch()
         var states = [StepState](repeating: StepState(), count: steps.count)
         await report.begin(steps)
         while true {
             try Task.checkCancellation()
             await report.alive()
-            hear(&states, now: stopwatch.elapsed())
-            if let index = Self.next(steps, states, now: stopwatch.elapsed()) {
-                if let ending = try await attempt(index, &states, stopwatch) { return ending }
-                await report.states(states, steps, now: stopwatch.elapsed())
+            hear(&states, now: elapsed())
+            if let index = Self.next(steps, states, now: elapsed()) {
+                if let ending = try await attempt(index, &states, elapsed) { return ending }
+                await report.states(states, steps, now: elapsed())
                 if let ending = end(states) { return ending }
             } else {
-                try await wakeSignal.sleep(for: pause(states, now: stopwatch.elapsed()), on: clock)
+                try await wakeSignal.sleep(for: pause(states, now: elapsed()), on: clock)
             }
         }
     }
@@ -95,14 +95,18 @@ struct Pipeline: Sendable {
         }
     }
 
-    private func attempt(_ index: Int, _ states: inout [StepState], _ stopwatch: Stopwatch) async throws -> Ending? {
+    private func attempt(
+        _ index: Int,
+        _ states: inout [StepState],
+        _ elapsed: @escaping @Sendable () -> Duration
+    ) async throws -> Ending? {
         let step = steps[index]
-        states[index].began(at: stopwatch.elapsed())
+        states[index].began(at: elapsed())
         await report.began(index, states, steps)
         do {
-            try await converge(step, stopwatch)
+            try await converge(step, elapsed)
             let isFirst = !states[index].hasEverConverged
-            states[index].succeeded(at: stopwatch.elapsed(), cadence: step.cadence)
+            states[index].succeeded(at: elapsed(), cadence: step.cadence)
             if isFirst { await report.ended(step) }
         } catch is OutdatedSteps {
             return .outdated
@@ -114,16 +118,16 @@ struct Pipeline: Sendable {
             pace.slow = step.overduePoll ?? pace.slow
             let isPassable = !step.blocks(after: failure)
             if isPassable { pace = .besideOthers }
-            states[index].failed(failure, at: stopwatch.elapsed(), patience: step.patience, pace: pace)
+            states[index].failed(failure, at: elapsed(), patience: step.patience, pace: pace)
             states[index].isPassable = isPassable
         }
         return nil
     }
 
     /// Converges a step while feeding the watchdog.
-    private func converge(_ step: any Step, _ stopwatch: Stopwatch) async throws {
+    private func converge(_ step: any Step, _ elapsed: @escaping @Sendable () -> Duration) async throws {
         guard let watchdog else { return try await step.converge(report) }
-        let keepalive = WatchdogKeepalive(report, now: stopwatch.elapsed)
+        let keepalive = WatchdogKeepalive(report, now: elapsed)
         // Ends with the step. Three times per interval, so that one message may be late.
         async let _ = keepalive.keep(every: watchdog / 3, on: clock)
         let listener: LongOperation.Listener = { keepalive.begins(within: $0) }
@@ -133,17 +137,6 @@ struct Pipeline: Sendable {
     private func pause(_ states: [StepState], now: Duration) -> Duration {
         let earliest = Self.unblocked(steps, states).map { states[$0].due }.min() ?? now
         return max(min(earliest - now, pace.idle), .milliseconds(1))
-    }
-}
-
-struct Stopwatch: Sendable {
-    let elapsed: @Sendable () -> Duration
-
-    init(_ clock: any Clock<Duration>) { elapsed = Self.measuring(clock) }
-
-    private static func measuring<C: Clock<Duration>>(_ clock: C) -> @Sendable () -> Duration {
-        let start = clock.now
-        return { start.duration(to: clock.now) }
     }
 }
 

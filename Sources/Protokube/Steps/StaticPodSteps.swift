@@ -37,7 +37,7 @@ struct StaticPodSteps {
         var pods = StaticPods(node: run.node, now: { Date() })
         pods.log = { run.log.info("\($0)") }
         pods.didHandOver = { pipeline.wake(HandoverStep.name) }
-        let elapsed = Stopwatch(run.clock).elapsed
+        let elapsed = run.clock.stopwatch()
         let restart = APIServerRestart(now: elapsed)
         func turn(_ subject: RestartTurn.Subject) -> RestartTurn {
             RestartTurn(

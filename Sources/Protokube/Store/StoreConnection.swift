@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import ObjectStores
 import StateStore
 import Synchronization
@@ -21,7 +22,7 @@ final class StoreConnection: StateStore {
         self.url = url
         self.clock = clock
         self.open = open
-        now = Stopwatch(clock).elapsed
+        now = clock.stopwatch()
     }
 
     private static let connections = Mutex<[String: StoreConnection]>([:])

@@ -13,7 +13,7 @@ package final class RequestPace: Sendable {
 
     package init(perMinute limit: Int, on clock: any Clock<Duration>) {
         (self.limit, self.clock) = (limit, clock)
-        elapsed = Wait(on: clock).elapsed
+        elapsed = clock.stopwatch()
     }
 
     /// Returns once another request may be sent.

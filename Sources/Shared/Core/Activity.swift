@@ -66,9 +66,8 @@ package struct Wait: Sendable {
     package let elapsed: @Sendable () -> Duration
 
     package init(on clock: some Clock<Duration>) {
-        let start = clock.now
         self.clock = clock
-        elapsed = { start.duration(to: clock.now) }
+        elapsed = clock.stopwatch()
     }
 
     package func pause(for duration: Duration, because reason: @autoclosure () -> String) async throws {

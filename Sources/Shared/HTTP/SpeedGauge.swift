@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import Synchronization
 
 /// Reports once when the speed drops below the policy's minimum; driven by the transfer, so no timer is needed.
@@ -33,13 +34,5 @@ final class SpeedGauge: Sendable {
             return window.isOver
         }
         if isSlow { onSlow() }
-    }
-}
-
-extension Clock where Duration == Swift.Duration {
-    /// A function that returns the time since this call.
-    fileprivate func stopwatch() -> @Sendable () -> Duration {
-        let start = now
-        return { start.duration(to: now) }
     }
 }

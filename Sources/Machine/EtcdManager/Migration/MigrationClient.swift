@@ -18,12 +18,7 @@ final class MigrationClient: Sendable {
         self.gateway = gateway
         self.endpoints = endpoints
         self.clock = clock
-        now = Self.stopwatch(clock)
-    }
-
-    private static func stopwatch<C: Clock<Duration>>(_ clock: C) -> @Sendable () -> Duration {
-        let start = clock.now
-        return { start.duration(to: clock.now) }
+        now = clock.stopwatch()
     }
 
     /// Reads all version 2 keys.

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import Synchronization
 
 /// Caches the runtimes' image lists: a node has a dozen images, and every query starts a program.
@@ -25,7 +26,7 @@ final class ImageListCache: Sendable {
         // One at a time, so that simultaneous callers share an answer.
         try await turnstile.pass {
             if let answer = answers.withLock({ $0[runtime] }), answer.age() < .seconds(2) { return answer.identifiers }
-            let age = Self.stopwatch(clock)
+            let age = clock.stopwatch()
             let identifiers = try await ask()
             answers.withLock { $0[runtime] = Answer(identifiers: identifiers, age: age) }
             return identifiers
@@ -34,9 +35,4 @@ final class ImageListCache: Sendable {
 
     /// Discards all cached answers.
     func forget() { answers.withLock { $0 = [:] } }
-
-    private static func stopwatch<Timer: Clock<Duration>>(_ clock: Timer) -> @Sendable () -> Duration {
-        let start = clock.now
-        return { start.duration(to: clock.now) }
-    }
 }

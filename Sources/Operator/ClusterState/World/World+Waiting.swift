@@ -3,5 +3,5 @@ import Core
 
 extension World {
     /// Starts a stopwatch; the result returns the elapsed time.
-    package func stopwatch() -> () -> Duration { Wait(on: clock).elapsed }
+    package func stopwatch() -> () -> Duration { clock.stopwatch() }
 }
