@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
+import FoundationEssentials
 
 /// The URL of an etcd member, such as `https://10.0.0.2:2380`.
 public struct EtcdURL: Sendable, Hashable, CustomStringConvertible {
@@ -12,17 +13,12 @@ public struct EtcdURL: Sendable, Hashable, CustomStringConvertible {
 
     /// Parses `http://host:port` or `https://host:port`; `nil` for anything else.
     public init?(_ text: String) {
-        let secure = text.hasPrefix("https://")
-        guard secure || text.hasPrefix("http://") else { return nil }
-        let authority = text.dropFirst(secure ? 8 : 7)
-        guard let colon = authority.lastIndex(of: ":"), let port = Int(authority[authority.index(after: colon)...]),
-            (1...65_535).contains(port)
+        guard let url = URLComponents(string: text, encodingInvalidCharacters: false), let scheme = url.scheme,
+            let host = url.encodedHost, host.wholeMatch(of: /[A-Za-z0-9.-]+|\[[0-9A-Fa-f:.]+\]/) != nil,
+            let port = url.port, (1...65_535).contains(port), ["http", "https"].contains(scheme),
+            url.user == nil, url.path.isEmpty, url.query == nil, url.fragment == nil
         else { return nil }
-        let host = String(authority[..<colon])
-        guard host.utf8.allSatisfy(Self.isHostByte), !host.isEmpty, host.hasPrefix("[") == host.hasSuffix("]"),
-            host.hasPrefix("[") || !host.contains(":")
-        else { return nil }
-        (isSecure, self.host, self.port) = (secure, host, port)
+        (isSecure, self.host, self.port) = (scheme == "https", host, port)
     }
 
     /// `scheme://host:port`.
@@ -37,11 +33,6 @@ public struct EtcdURL: Sendable, Hashable, CustomStringConvertible {
     public var listening: String {
         let isAddress = host == "localhost" || host.hasPrefix("[") || IPv4Address(host) != nil
         return isAddress ? description : "\(isSecure ? "https" : "http")://0.0.0.0:\(port)"
-    }
-
-    private static func isHostByte(_ byte: UInt8) -> Bool {
-        (0x30...0x3A).contains(byte) || (0x41...0x5B).contains(byte) || (0x61...0x7A).contains(byte)
-            || [0x2D, 0x2E, 0x5D].contains(byte)
     }
 }
 

@@ -4,7 +4,7 @@ import StateStore
 
 /// The parts of a store's URL: `scheme://authority/path?name=value&…`.
 ///
-/// FoundationEssentials has no URLComponents, and libcurl's URL API accepts more than is valid for a store.
+/// `URLComponents` escapes valid escapes again beside a space or a bracket, which would rename the keyring's file.
 struct StoreURL {
     let text: String
     let scheme: String
