@@ -177,7 +177,7 @@ let headerTargets: [Target] = [
 let sharedTargets: [Target] = [
     library("Shared/Core", [crypto]),
     library("Shared/HTTP", ["CCurl", "Core", crypto, system]),
-    library("Shared/PKI", [asn1, crypto, x509]),
+    library("Shared/PKI", ["Core", asn1, crypto, x509]),
     library("Shared/Processes", ["Core", subprocess, system]),
     library("Shared/NodeAPI", ["Core"]),
     library("Shared/StateStore", ["Core", "NodeAPI", crypto, system]),

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import NodeProtocols
 
 /// The value of a kernel setting, compared as the kernel interprets it: numbers by value, lists regardless of white
@@ -30,13 +31,7 @@ struct SysctlValue: Sendable, Equatable {
 
     /// An IPv6 address, which the kernel prints in full.
     private static func address(_ word: Substring) -> String? {
-        let halves = word.split(separator: "::", maxSplits: 1, omittingEmptySubsequences: false).map { half in
-            half.split(separator: ":").map { UInt16($0, radix: 16) }
-        }
-        let count = halves.joined().count
-        guard !halves.joined().contains(nil), halves.count == 2 ? count < 8 : count == 8 else { return nil }
-        let groups = Array(halves.joined(separator: [UInt16?](repeating: 0, count: 8 - count)))
-        return groups.map { "\($0 ?? 0)" }.joined(separator: ":")
+        IPAddressText.bytes(of: String(word)).flatMap { IPAddressText.text(of: $0) }
     }
 
     /// Numbers and ranges such as `8080,9000-9010`, which the kernel sorts and merges.

@@ -35,13 +35,10 @@ struct ResolverProbe {
 
     /// Whether a word is an address, and neither a loopback address nor the unspecified one, which acts as that.
     private static func isReachable(_ server: String) -> Bool {
-        let groups = server.prefix { $0 != "%" }.split(separator: ":")
-        if let address = groups.last.flatMap({ IPv4Address(String($0)) }) {
-            return address.number != 0 && address.number >> 24 != 127
-        }
-        let numbers = groups.compactMap { UInt16($0, radix: 16) }
-        guard server.contains(":"), numbers.count == groups.count, let last = numbers.last else { return false }
-        return last > 1 || numbers.dropLast().contains { $0 != 0 }
+        guard let bytes = IPAddressText.bytes(of: String(server.prefix { $0 != "%" })) else { return false }
+        let isIPv4 = bytes.count == 4 || bytes.starts(with: [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xFF, 0xFF])
+        if isIPv4 { return bytes.suffix(4).first != 127 && bytes.suffix(4).contains { $0 != 0 } }
+        return bytes[15] > 1 || bytes.dropLast().contains { $0 != 0 }
     }
 
     private func servers(in file: FilePath) async -> [String] {

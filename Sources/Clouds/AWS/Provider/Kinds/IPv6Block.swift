@@ -59,9 +59,11 @@ extension IPv6Slice {
         return groups.map { String($0, radix: 16) }.joined(separator: ":") + "::/64"
     }
 
-    /// The first 64 bits; the zeros after them are the longest run, and so the one that `::` stands for.
+    /// The first 64 bits; zeros while Amazon has not chosen the network.
     private static func groups(of network: String) -> [Int] {
-        let stated: [Int] = network.prefix { $0 != "/" }.split(separator: ":").compactMap { Int($0, radix: 16) }
-        return Array((stated + [0, 0, 0, 0]).prefix(4))
+        guard let bytes = IPAddressText.bytes(of: String(network.prefix { $0 != "/" })), bytes.count == 16 else {
+            return [0, 0, 0, 0]
+        }
+        return [0, 2, 4, 6].map { Int(bytes[$0]) << 8 | Int(bytes[$0 + 1]) }
     }
 }

@@ -2,8 +2,8 @@
 import Glibc
 
 /// Converts IP addresses between text and 4 or 16 bytes in network order (inet_pton(3), inet_ntop(3)).
-enum IPAddressText {
-    static func bytes(of text: String) -> [UInt8]? {
+package enum IPAddressText {
+    package static func bytes(of text: String) -> [UInt8]? {
         for (family, count) in [(AF_INET, 4), (AF_INET6, 16)] {
             var bytes = [UInt8](repeating: 0, count: count)
             if inet_pton(family, text, &bytes) == 1 { return bytes }
@@ -11,7 +11,7 @@ enum IPAddressText {
         return nil
     }
 
-    static func text(of bytes: some Collection<UInt8>) -> String? {
+    package static func text(of bytes: some Collection<UInt8>) -> String? {
         let family: Int32
         switch bytes.count {
         case 4: family = AF_INET
