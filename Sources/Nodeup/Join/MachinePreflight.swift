@@ -123,9 +123,10 @@ struct MachinePreflight {
     private var publicPorts: [Int] { role == .controlPlane ? [apiPort, 2379, 2380, 2382, 2383, 10250] : [10250] }
 
     private func listeningPorts() async -> [Int] {
-        // proc_net(5): the local address is in hex, and the state 0A is LISTEN.
-        await (node.table("/proc/net/tcp") + node.table("/proc/net/tcp6"))
-            .filter { $0.count > 3 && $0[3] == "0A" }.compactMap { Int($0[1].suffix(4), radix: 16) }
+        let lines = await (node.table("/proc/net/tcp") + node.table("/proc/net/tcp6")).map { $0.joined(separator: " ") }
+        return ListeningPorts.parse(lines.joined(separator: "\n"), of: "tcp", withLoopback: true).compactMap {
+            Int($0.trimmingPrefix("tcp/"))
+        }
     }
 
     /// An only control plane does without it.

@@ -1,5 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
+extension StringProtocol {
+    /// The text without the mark with which some editors begin a file.
+    package var withoutByteOrderMark: String { String(unicodeScalars.first == "\u{FEFF}" ? dropFirst() : self[...]) }
+}
+
 extension String {
     /// Whether both have the same bytes; `==` also treats two spellings of a letter as equal.
     public func isSpelled(like other: String) -> Bool {

@@ -57,7 +57,7 @@ package enum CredentialExtract {
 
     /// The one key in a CSV file of AWS' console.
     private static func consoleKeys(in text: String) -> [String: String] {
-        let rows = text.trimmingPrefix("\u{FEFF}").split(whereSeparator: \.isNewline).map { row in
+        let rows = text.withoutByteOrderMark.split(whereSeparator: \.isNewline).map { row in
             row.split(separator: ",", omittingEmptySubsequences: false).map {
                 $0.filter { $0 != "\"" && !$0.isWhitespace }
             }

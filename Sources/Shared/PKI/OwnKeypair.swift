@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 package import FoundationEssentials
 import SwiftASN1
 import X509
@@ -54,7 +55,7 @@ extension Keyset.Pair {
     /// The first block of a kind, whatever else the file holds.
     private static func block(_ kind: String, in text: String) throws -> String {
         let lines = text.split(whereSeparator: \.isNewline).map {
-            $0.trimmingPrefix("\u{FEFF}").split(separator: " ").joined(separator: " ")
+            $0.withoutByteOrderMark.split(separator: " ").joined(separator: " ")
         }
         let block = lines.drop { !$0.hasSuffix("\(kind)-----") }
         guard let end = block.firstIndex(where: { $0.hasPrefix("-----END") }),

@@ -23,13 +23,14 @@ struct IdentityTokens: Sendable {
     /// What a token says of its machine; `nil` unless Google has signed it for a subject, and it is still valid.
     func machine(in token: String, for subject: String) async throws -> JSONValue? {
         let parts = token.split(separator: ".", omittingEmptySubsequences: false)
-        guard parts.count == 3, let header = try? JSONValue(parsing: Array(Self.decoded(parts[0]))),
-            let claims = try? JSONValue(parsing: Array(Self.decoded(parts[1]))), header["alg"] == "RS256",
+        let decoded = parts.compactMap { Data(base64URL: $0) }
+        guard parts.count == 3, decoded.count == 3, let header = try? JSONValue(parsing: Array(decoded[0])),
+            let claims = try? JSONValue(parsing: Array(decoded[1])), header["alg"] == "RS256",
             claims["iss"] == "https://accounts.google.com", claims.text("aud") == Self.audience(of: subject),
             Double(claims.number("exp")) > context.now().timeIntervalSince1970,
             let key = try await key(header.text("kid"))
         else { return .none }
-        let signature = _RSA.Signing.RSASignature(rawRepresentation: Self.decoded(parts[2]))
+        let signature = _RSA.Signing.RSASignature(rawRepresentation: decoded[2])
         let isSigned = key.isValidSignature(
             signature,
             for: Data("\(parts[0]).\(parts[1])".utf8),
@@ -45,7 +46,9 @@ struct IdentityTokens: Sendable {
             await keys.forget()
             found = try await keys.value(published).first { $0.text("kid") == id }
         }
-        return found.flatMap { try? .init(n: Self.decoded($0.text("n")[...]), e: Self.decoded($0.text("e")[...])) }
+        guard let found, let modulus = Data(base64URL: found.text("n")), let exponent = Data(base64URL: found.text("e"))
+        else { return nil }
+        return try? .init(n: modulus, e: exponent)
     }
 
     @Sendable private func published() async throws -> [JSONValue] {
@@ -56,11 +59,5 @@ struct IdentityTokens: Sendable {
             throw Failure.cloudUnavailable("Google's public keys cannot be read: status \(response.status)")
         }
         return response.document.list("keys")
-    }
-
-    /// Base64 for URLs, without padding; empty if it is malformed.
-    private static func decoded(_ text: Substring) -> Data {
-        let padding = String(repeating: "=", count: (4 - text.count % 4) % 4)
-        return Data(base64Encoded: text.replacing("-", with: "+").replacing("_", with: "/") + padding) ?? Data()
     }
 }

@@ -152,7 +152,7 @@ struct Profile: Sendable {
         guard let path = named ?? paths.first(where: FileManager.default.fileExists) else { return nil }
         let text = try text(at: path)
         // The parser's message would quote a line, and with it a password.
-        guard let root = try? Yams.compose(yaml: String(text.trimmingPrefix("\u{FEFF}"))) else {
+        guard let root = try? Yams.compose(yaml: text.withoutByteOrderMark) else {
             throw Failure.cloudDenied(
                 "\(path) is not valid YAML",
                 hint: "check it with openstack --os-cloud \(cloud) token issue"

@@ -8,10 +8,7 @@ package import StateStore
 extension Keyset.Pair {
     /// The public key as a JSON Web Key (RFC 7518, sections 6.2 and 6.3).
     func webKey() throws -> JSONValue {
-        func coordinate(_ bytes: Data) -> JSONValue {
-            let text = bytes.base64EncodedString().replacing("+", with: "-").replacing("/", with: "_")
-            return .string(text.replacing("=", with: ""))
-        }
+        func coordinate(_ bytes: Data) -> JSONValue { .string(bytes.base64URL) }
         if let (modulus, exponent) = rsaNumbers, let keyID = tokenKeyID {
             return [
                 "kty": "RSA", "alg": "RS256", "use": "sig", "kid": .string(keyID), "n": coordinate(Data(modulus)),

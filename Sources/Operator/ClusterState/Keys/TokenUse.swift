@@ -63,8 +63,6 @@ struct TokenUse {
         guard let bytes = Data(base64Encoded: token),
             let head = String(decoding: bytes, as: UTF8.self).split(separator: ".").first
         else { return nil }
-        let text = head.replacingOccurrences(of: "-", with: "+").replacingOccurrences(of: "_", with: "/")
-        let padded = text + String(repeating: "=", count: (4 - text.count % 4) % 4)
-        return Data(base64Encoded: padded).flatMap { try? JSONValue(parsing: [UInt8]($0)) }?["kid"]?.string
+        return Data(base64URL: head).flatMap { try? JSONValue(parsing: [UInt8]($0)) }?["kid"]?.string
     }
 }

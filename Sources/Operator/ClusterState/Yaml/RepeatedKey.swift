@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 
 /// A key that a map in a YAML text has twice.
 ///
@@ -31,7 +32,7 @@ package struct RepeatedKey: Error {
     ) throws -> (text: String, warnings: [String]) {
         // YAML has further line breaks, with which the positions would name other lines.
         guard !text.contains(where: { $0.isNewline && $0 != "\n" && $0 != "\r\n" }) else { return (text, []) }
-        var text = text.unicodeScalars.first == "\u{FEFF}" ? String(text.unicodeScalars.dropFirst()) : text
+        var text = text.withoutByteOrderMark
         var warnings: [String] = []
         while warnings.count < limit,
             let key = try YamlOutline.firstRepeatedKey(in: text, file: file, isManifest: isManifest)

@@ -62,8 +62,7 @@ package struct YamlDocument {
 
     /// The documents as the parser has them, for a text that is to be changed and written again.
     package static func nodes(in text: String, file: String, isManifest: Bool = false) throws -> [Node] {
-        // Some editors start files with a byte order mark.
-        let text = text.unicodeScalars.first == "\u{FEFF}" ? String(text.unicodeScalars.dropFirst()) : text
+        let text = text.withoutByteOrderMark
         try YamlDiagnostic(file: file, text: text).refuseNonBreakingSpaces()
         try YamlOutline.check(text, file: file, isManifest: isManifest)
         do {

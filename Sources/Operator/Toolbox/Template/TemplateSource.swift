@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 
 /// A template or a snippet in kops' dialect of Go's templates.
 ///
@@ -18,7 +19,7 @@ package struct TemplateSource: Sendable {
 
     package init(path: String, bytes: [UInt8]) {
         self.path = path
-        text = String(String(decoding: bytes, as: UTF8.self).trimmingPrefix("\u{FEFF}")).replacing("\r\n", with: "\n")
+        text = String(decoding: bytes, as: UTF8.self).withoutByteOrderMark.replacing("\r\n", with: "\n")
     }
 
     /// The text for helm, whose messages call it `name`.

@@ -16,7 +16,7 @@ package enum ListeningPorts {
     /// Those in one of the ``tables``.
     ///
     /// - Source: proc_net(5). Addresses are words in the host's byte order, 0A is LISTEN, and 07 is not connected.
-    package static func parse(_ text: String, of table: String) -> Set<String> {
+    package static func parse(_ text: String, of table: String, withLoopback: Bool = false) -> Set<String> {
         let isTCP = table.hasPrefix("tcp")
         var ports: Set<String> = []
         for line in text.split(separator: "\n") {
@@ -26,7 +26,7 @@ package enum ListeningPorts {
             let address = fields[1].dropLast(5)
             let isIPv4 = address.count == 8 || address.hasPrefix("0000000000000000FFFF0000")
             let isLoopback = isIPv4 ? address.hasSuffix("7F") : address == "00000000000000000000000001000000"
-            if !isLoopback { ports.insert("\(table.prefix(3))/\(port)") }
+            if withLoopback || !isLoopback { ports.insert("\(table.prefix(3))/\(port)") }
         }
         return ports
     }

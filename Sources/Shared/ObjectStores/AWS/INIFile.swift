@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import FoundationEssentials
 
 /// Sections of `name = value` lines, as Python's configparser reads them for the tools of AWS.
@@ -13,7 +14,7 @@ struct INIFile {
 
     init(_ text: String) {
         var (section, indentation) = (String?.none, Int.max)
-        for raw in text.trimmingPrefix("\u{FEFF}").split(whereSeparator: \.isNewline) {
+        for raw in text.withoutByteOrderMark.split(whereSeparator: \.isNewline) {
             let (line, depth) = (Self.trimmed(raw), raw.prefix(while: \.isWhitespace).count)
             if line.isEmpty || line.hasPrefix("#") || line.hasPrefix(";") { continue }
             if line.hasPrefix("[") {

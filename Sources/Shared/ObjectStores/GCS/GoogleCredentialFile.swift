@@ -150,17 +150,11 @@ struct GoogleCredentialFile {
             "iss": email, "scope": .string(scope), "aud": .string(audience), "iat": .int(start),
             "exp": .int(start + 3600),
         ]
-        let text = try [header, claims].map { Self.base64URL(Data(try $0.encoded(pretty: false))) }.joined(
-            separator: "."
-        )
+        let text = try [header, claims].map { Data(try $0.encoded(pretty: false)).base64URL }.joined(separator: ".")
         let signature = try _RSA.Signing.PrivateKey(pemRepresentation: pem).signature(
             for: Array(text.utf8),
             padding: .insecurePKCS1v1_5
         )
-        return "\(text).\(Self.base64URL(signature.rawRepresentation))"
-    }
-
-    private static func base64URL(_ data: Data) -> String {
-        data.base64EncodedString().replacing("+", with: "-").replacing("/", with: "_").replacing("=", with: "")
+        return "\(text).\(signature.rawRepresentation.base64URL)"
     }
 }
