@@ -50,7 +50,8 @@ struct ExportKubeconfigCommand: ContextCommand {
             export.identity = user.identity
             if user.identity != nil { export.user = .admin }
             if authPlugin {
-                let lifetime = kubeconfig.validity.map { ["--lifetime=\($0.duration.components.seconds)s"] } ?? []
+                let lifetime =
+                    kubeconfig.validity.map { ["--lifetime=\(max($0.duration.components.seconds, 1))s"] } ?? []
                 let plugin = try AuthPlugin(for: name, state: state, options: user.arguments + lifetime, in: context)
                 export.user = .plugin(plugin)
             }

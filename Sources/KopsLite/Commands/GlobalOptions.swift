@@ -5,6 +5,7 @@ import ClusterOperations
 import ClusterState
 import Core
 import Foundation
+import NodeAPI
 import StateStore
 
 struct StateOption: ParsableArguments {
@@ -202,21 +203,9 @@ enum OutputFormat: String, ExpressibleByArgument, CaseIterable {
 struct DurationArgument: ExpressibleByArgument {
     let duration: Duration
 
-    /// Parses numbers with the units `h`, `m` and `s`, such as `1h30m`, and `0`; `nil` for anything else.
+    /// Parses it as in a spec, such as `90s`, `1.5h` or `1d12h`; `nil` if it is negative.
     init?(argument: String) {
-        var seconds = 0
-        var number = ""
-        for letter in argument {
-            if letter.isASCII, letter.isNumber {
-                number.append(letter)
-                continue
-            }
-            guard let factor = ["h": 3600, "m": 60, "s": 1][String(letter)], let value = Int(number), value < 1 << 30
-            else { return nil }
-            seconds += value * factor
-            number = ""
-        }
-        guard number.isEmpty || argument == "0", !argument.isEmpty else { return nil }
+        guard !argument.hasPrefix("-"), let seconds = GoText.seconds(GoText.withoutDays(argument)) else { return nil }
         duration = .seconds(seconds)
     }
 }

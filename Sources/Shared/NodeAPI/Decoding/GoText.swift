@@ -11,11 +11,37 @@ package enum GoText {
         "Ki": 0x1p10, "Mi": 0x1p20, "Gi": 0x1p30, "Ti": 0x1p40, "Pi": 0x1p50, "Ei": 0x1p60,
     ]
 
-    package static func isDuration(_ value: JSONValue) -> Bool { value.string.flatMap(seconds) != nil }
+    /// Go keeps a duration in 63 bits of nanoseconds.
+    private static let longest = 0x1p63 / 1e9
+
+    /// Whether a program in Go reads a value as a duration.
+    package static func isDuration(_ value: JSONValue) -> Bool {
+        value.string.flatMap(seconds).map { abs($0) < longest } == true
+    }
+
     package static func isQuantity(_ value: JSONValue) -> Bool { value.scalarText.flatMap(amount) != nil }
 
     /// Parses numbers with units, such as `1h30m` (Go, `time.ParseDuration`).
-    package static func seconds(_ text: String) -> Double? {
+    package static func seconds(_ text: String) -> Double? { seconds(text, in: units) }
+
+    /// A duration such as `1d12h` in the units that Go and earlier agents know; any other text stays as it is.
+    ///
+    /// So does one that is too long for Go, which ``seconds(_:)`` then refuses for its unit.
+    package static func withoutDays(_ text: String) -> String {
+        guard text.contains("d"), let seconds = seconds(text, in: units.merging(["d": 86_400]) { $1 }),
+            abs(seconds) < longest
+        else { return text }
+        var rest = Int((abs(seconds) * 1e6).rounded())
+        var parts = ""
+        for (unit, length) in [("h", 3_600_000_000), ("m", 60_000_000), ("s", 1_000_000), ("us", 1)]
+        where rest >= length {
+            parts += "\(rest / length)\(unit)"
+            rest %= length
+        }
+        return parts.isEmpty ? "0s" : (seconds < 0 ? "-" : "") + parts
+    }
+
+    private static func seconds(_ text: String, in units: [Substring: Double]) -> Double? {
         var rest = text.drop { $0 == "-" || $0 == "+" }
         guard text.count - rest.count < 2, !rest.isEmpty else { return nil }
         if rest == "0" { return 0 }
@@ -27,6 +53,8 @@ package enum GoText {
             sum += number * factor
             rest = rest.dropFirst(unit.count)
         }
+        // Some 139,000 years, which dates and counts of microseconds still hold.
+        guard sum < 0x1p42 else { return nil }
         return text.first == "-" ? -sum : sum
     }
 
