@@ -20,10 +20,10 @@ extension NodeInputs {
     func nodeIdentity(on node: any NodeReader) async throws -> TLSIdentity {
         var pem = ""
         for path in NodePaths.nodeIdentity(of: config.role) {
-            guard try await node.status(of: path) != nil else {
+            guard let text = try await node.text(at: path) else {
                 throw Failure(.waiting, code: "kubelet-certificate-awaited", "kubelet has no certificate yet")
             }
-            pem += String(decoding: try await node.read(path), as: UTF8.self) + "\n"
+            pem += text + "\n"
         }
         return TLSIdentity(
             authorities: config.certificateAuthorities[KeysetName.kubernetes] ?? "",

@@ -68,8 +68,8 @@ public struct Gossip: Carrier {
         in snapshot: FilePath,
         on node: any NodeWriter
     ) async throws {
-        guard try await node.status(of: snapshot) != nil else { return }
-        let lines = try await node.read(snapshot).split(separator: 0x0A, omittingEmptySubsequences: false)
+        guard let bytes = try await node.readIfPresent(snapshot) else { return }
+        let lines = bytes.split(separator: 0x0A, omittingEmptySubsequences: false)
         let kept = lines.filter { !$0.starts(with: "alive: \(machine)@".utf8) }
         try await node.write(Array(kept.joined(separator: [0x0A])), to: snapshot, attributes: FileAttributes())
     }

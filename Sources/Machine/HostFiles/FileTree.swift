@@ -88,6 +88,12 @@ package struct FileTree: FileSystemReader {
         return try place.status().map(FileStatus.init)
     }
 
+    /// See ``FileSystemReader/readIfPresent(_:onlyRegular:)``, for callers that do not suspend.
+    package func readIfPresent(_ path: FilePath, onlyRegular: Bool = false) throws(Failure) -> [UInt8]? {
+        guard let status = try status(of: path), status.kind == .regular || !onlyRegular else { return nil }
+        return try read(path)
+    }
+
     /// Reads a file, following links; also files in /proc, whose reported size is 0.
     package func read(_ path: FilePath) throws(Failure) -> [UInt8] {
         let file = try openForReading(path)

@@ -19,6 +19,17 @@ public protocol FileSystemReader: Sendable {
 }
 
 extension FileSystemReader {
+    /// A file's bytes; `nil` if the path does not exist or, with `onlyRegular`, is anything else, even a link.
+    package func readIfPresent(_ path: FilePath, onlyRegular: Bool = false) async throws -> [UInt8]? {
+        guard let status = try await status(of: path), status.kind == .regular || !onlyRegular else { return nil }
+        return try await read(path)
+    }
+
+    /// The same as text for people.
+    package func text(at path: FilePath, onlyRegular: Bool = false) async throws -> String? {
+        try await readIfPresent(path, onlyRegular: onlyRegular).map { ByteString(bytes: $0).legible }
+    }
+
     /// Resolves a path to the form the kernel's tables use, following every link, including the last
     /// (path_resolution(7)).
     ///

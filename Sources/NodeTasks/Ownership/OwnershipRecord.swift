@@ -52,8 +52,8 @@ struct OwnershipRecord: Equatable {
     }
 
     private static func read(_ path: FilePath, on node: any NodeReader) async throws -> OwnershipRecord? {
-        guard try await node.status(of: path)?.kind == .regular else { return nil }
-        var lines = try await node.read(path).split(separator: UInt8(ascii: "\n"))[...]
+        guard let bytes = try await node.readIfPresent(path, onlyRegular: true) else { return nil }
+        var lines = bytes.split(separator: UInt8(ascii: "\n"))[...]
         guard let list = lines.popFirst() else { return nil }
         if let line = lines.first, line.starts(with: "format ".utf8) {
             try StoredFormat.check(format: Int(String(decoding: line.dropFirst(7), as: UTF8.self)), of: path)
@@ -76,7 +76,7 @@ struct OwnershipRecord: Equatable {
     func write(on node: any NodeWriter) async throws {
         let path = Self.path(of: list)
         let bytes = [UInt8](text.utf8)
-        if try await node.status(of: path) != nil, try await node.read(path) == bytes { return }
+        if try await node.readIfPresent(path) == bytes { return }
         if try await node.status(of: Self.directory) == nil {
             try await node.makeDirectory(Self.directory, attributes: FileAttributes(mode: 0o700, uid: 0, gid: 0))
         }

@@ -81,7 +81,8 @@ extension BindMountTask: TraceableTask {
 extension CertificateTask: TraceableTask {
     /// The names in it, since `nodeup renew` replaces everything else.
     func trace(on node: any NodeReader) async throws -> Trace? {
-        guard try await node.status(of: certificate)?.kind == .regular, let pem = try await node.text(of: certificate),
+        guard try await node.status(of: certificate)?.kind == .regular,
+            let pem = try await node.text(behind: certificate),
             let facts = try? CertificateInspector.inspect(pem: pem)
         else { return try await node.trace(of: certificate) }
         let names = "CN=\(facts.commonName) signed by \(facts.issuer)"

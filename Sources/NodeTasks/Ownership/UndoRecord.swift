@@ -29,8 +29,7 @@ package struct UndoRecord: Codable, Equatable {
 
     /// The machine's record; empty if it has none.
     package static func read(on node: any NodeReader) async throws -> Self {
-        guard try await node.status(of: path) != nil else { return Self() }
-        let bytes = try await node.read(path)
+        guard let bytes = try await node.readIfPresent(path) else { return Self() }
         try StoredFormat.check(bytes, of: path)
         guard let record = try? JSONDecoder().decode(Self.self, from: Data(bytes)) else {
             throw Failure(

@@ -169,10 +169,8 @@ extension NodeReader {
     }
 
     /// A file's text, also through a symbolic link; `nil` if there is no regular file.
-    func text(of path: FilePath) async throws -> String? {
-        let path = try await destination(of: path)
-        guard try await status(of: path)?.kind == .regular else { return nil }
-        return ByteString(bytes: try await read(path)).legible
+    func text(behind path: FilePath) async throws -> String? {
+        try await text(at: destination(of: path), onlyRegular: true)
     }
 
     /// Throws if a file does not have the declared digest.

@@ -167,8 +167,8 @@ public struct CertificateTask: DeclaredTask {
     }
 
     private func fault(on node: any NodeReader) async throws -> String? {
-        guard let pem = try await node.text(of: certificate) else { return "no certificate" }
-        guard let keyText = try await node.text(of: key) else { return "no key" }
+        guard let pem = try await node.text(behind: certificate) else { return "no certificate" }
+        guard let keyText = try await node.text(behind: key) else { return "no key" }
         guard let facts = try? CertificateInspector.inspect(pem: pem) else { return "unreadable" }
         guard facts.belongs(toPrivateKey: keyText) else { return "does not match its key" }
         guard facts.says(profile) else { return "CN=\(facts.commonName) with other names or usages" }
@@ -180,7 +180,7 @@ public struct CertificateTask: DeclaredTask {
         switch signer {
         case .keyset(let keyset): return keyset
         case .file(let path):
-            guard let text = try await node.text(of: path) else { return nil }
+            guard let text = try await node.text(behind: path) else { return nil }
             // The decoder's message could quote a key, so it is dropped.
             return try? JSONDecoder().decode(Keyset.self, from: Data(text.utf8))
         }

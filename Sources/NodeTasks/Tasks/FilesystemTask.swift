@@ -109,7 +109,7 @@ public struct FilesystemTask: DeclaredTask {
     /// Reads the current state.
     public func find(on node: any NodeReader) async throws -> Found? {
         guard let status = try await node.blockDevice(device) else { return nil }
-        let text = try await node.text(of: mark)
+        let text = try await node.text(behind: mark)
         return Found(device: status, markedSize: text.flatMap { Int64($0.filter(\.isNumber)) })
     }
 

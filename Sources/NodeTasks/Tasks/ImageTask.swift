@@ -109,7 +109,7 @@ public struct ImageTask: DeclaredTask {
 
     /// Reads the current state.
     public func find(on node: any NodeReader) async throws -> Found? {
-        guard let text = try await node.text(of: note),
+        guard let text = try await node.text(behind: note),
             let note = try? JSONDecoder().decode(Note.self, from: Data(text.utf8)),
             note.runtime == runtime, !note.identifiers.isEmpty
         else { return nil }

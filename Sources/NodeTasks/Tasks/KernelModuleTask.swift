@@ -82,7 +82,7 @@ public struct KernelModuleTask: DeclaredTask {
     public func find(on node: any NodeReader) async throws -> Found? {
         let isLoaded = try await node.hasKernelModule(name)
         let place = try await place(on: node)
-        let file = try await node.status(of: place)?.kind == .regular ? LineFile(try await node.read(place)) : nil
+        let file = try await node.readIfPresent(place, onlyRegular: true).map { LineFile($0) }
         let isSettled = ensure == .absent || file?.lines.contains(where: isOwn) == true
         let blacklist = isSettled ? nil : try await blacklist(on: node)
         if !isLoaded, file == nil, blacklist == nil { return nil }

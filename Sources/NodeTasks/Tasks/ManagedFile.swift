@@ -8,7 +8,7 @@ struct ManagedFile: Sendable {
     let text: String
 
     /// The file's text; `nil` if it does not exist.
-    func find(on node: any NodeReader) async throws -> String? { try await node.text(of: path) }
+    func find(on node: any NodeReader) async throws -> String? { try await node.text(behind: path) }
 
     func write(on node: any NodeWriter) async throws { try await node.writeOwn(text, to: path) }
 

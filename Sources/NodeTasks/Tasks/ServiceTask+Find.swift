@@ -63,7 +63,7 @@ extension ServiceTask {
     /// Whether another task has yet to write the unit file.
     private func isFileToCome(on node: any NodeReader) async throws -> Bool {
         guard definition == nil, let file, let text = file.text else { return false }
-        return try await node.text(of: file.path) != text
+        return try await node.text(behind: file.path) != text
     }
 
     /// The name of the unit behind an alias in `/etc`, which systemd removes when it disables the unit.
@@ -160,7 +160,7 @@ extension ServiceTask {
         guard ensure == .present, enabled != false, let text, states.contains(where: { $0.rawValue == unit.file })
         else { return UnitLinks() }
         let others = try await allDropIns(on: node)
-        let present = try await definition == nil ? text : node.text(of: path) ?? ""
+        let present = try await definition == nil ? text : node.text(behind: path) ?? ""
         return try await UnitLinks(
             of: name,
             for: InstallSection([text] + others),
@@ -174,13 +174,13 @@ extension ServiceTask {
     func allDropIns(on node: any NodeReader) async throws -> [String] {
         var texts = dropIns
         for file in try await node.list(directory) where file.hasSuffix(".conf") && texts[file.description] == nil {
-            texts[file.description] = try await node.text(of: directory.appending(file))
+            texts[file.description] = try await node.text(behind: directory.appending(file))
         }
         return texts.sorted { $0.key < $1.key }.map(\.value)
     }
 
     private func install(_ unit: UnitStatus, on node: any NodeReader) async throws -> InstallSection {
-        guard let fragment = unit.fragment, let text = try await node.text(of: node.resolve(fragment)) else {
+        guard let fragment = unit.fragment, let text = try await node.text(behind: node.resolve(fragment)) else {
             return InstallSection([])
         }
         return InstallSection([text] + dropIns.values)

@@ -57,7 +57,7 @@ enum SysctlFiles {
         for path in paths {
             // systemd skips a link that leads nowhere, or in circles.
             guard let path = try? await node.resolve(path) else { continue }
-            guard seen.insert(path).inserted, let text = try await node.text(of: path),
+            guard seen.insert(path).inserted, let text = try await node.text(behind: path),
                 let said = Self.value(of: key, in: text, byPattern: byPattern),
                 SysctlValue(said, of: key) != SysctlValue(value, of: key)
             else { continue }
@@ -91,7 +91,7 @@ enum SysctlFiles {
     ///
     /// - Source: `ufw_start` in ufw's ufw-init-functions.
     private static func hasFirewall(_ node: any NodeReader) async throws -> Bool {
-        let lines = try await node.text(of: "/etc/ufw/ufw.conf")?.split(whereSeparator: \.isNewline) ?? []
+        let lines = try await node.text(behind: "/etc/ufw/ufw.conf")?.split(whereSeparator: \.isNewline) ?? []
         return lines.contains { $0.lowercased() == "enabled=yes" }
     }
 

@@ -9,7 +9,9 @@ struct TmpfsLimits: Sendable, Equatable {
     private let memory: Int?
 
     init(on node: any NodeReader) async throws {
-        let line = try await node.text(of: "/proc/meminfo")?.split(separator: "\n").first { $0.hasPrefix("MemTotal:") }
+        let line = try await node.text(behind: "/proc/meminfo")?.split(separator: "\n").first {
+            $0.hasPrefix("MemTotal:")
+        }
         memory = line.flatMap { Int($0.filter(\.isNumber)) }.map { $0 * 1024 }
     }
 

@@ -17,11 +17,11 @@ enum NodeStage: Sendable {
     private static let path: FilePath = "/var/lib/kopslite/converged"
 
     init(on node: any NodeReader) async throws {
-        guard try await node.status(of: Self.path) != nil else {
+        guard let boot = try await node.readIfPresent(Self.path) else {
             self = .new
             return
         }
-        self = try await node.read(Self.path) == [UInt8](node.bootID().utf8) ? .serving : .booted
+        self = try await boot == [UInt8](node.bootID().utf8) ? .serving : .booted
         if self == .booted, try await node.status(of: PendingReboot.ordered) != nil { self = .rebooted }
     }
 

@@ -53,7 +53,7 @@ struct SealedInputs {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
         let bytes = try [UInt8](encoder.encode(inputs))
-        if try await node.status(of: NodeInputs.path) != nil, try await node.read(NodeInputs.path) == bytes { return }
+        if try await node.readIfPresent(NodeInputs.path) == bytes { return }
         try await node.makeDirectory(NodeInputs.path.removingLastComponent(), attributes: FileAttributes(mode: 0o700))
         try await node.write(bytes, to: NodeInputs.path, attributes: FileAttributes(mode: 0o600, uid: 0, gid: 0))
     }

@@ -40,8 +40,8 @@ struct StatusCommand: AsyncParsableCommand {
 
     /// The report of a cluster's node; `nil` on any other machine.
     private func report(on node: LiveNode) async throws -> AgentStatus? {
-        guard try await node.status(of: StatusReporter.journal) != nil else { return nil }
-        return try AgentStatus(parsing: try await node.read(StatusReporter.journal))
+        guard let bytes = try await node.readIfPresent(StatusReporter.journal) else { return nil }
+        return try AgentStatus(parsing: bytes)
     }
 
     /// Exits with the status of the most recent of the two.

@@ -172,8 +172,7 @@ struct EtcdSettingsTrial: EtcdSupervisor {
     }
 
     private func read() async throws -> Record {
-        guard try await node.status(of: path) != nil else { return Record() }
-        let bytes = try await node.read(path)
+        guard let bytes = try await node.readIfPresent(path) else { return Record() }
         return (try? JSONDecoder().decode(Record.self, from: Data(bytes))) ?? Record(isDamaged: true)
     }
 

@@ -45,10 +45,3 @@ package struct JoinCertificateTask: NodeTask {
         (try? CertificateInspector.inspect(pem: pem))?.notBefore ?? .distantPast
     }
 }
-
-extension NodeReader {
-    /// The text of a file; `nil` if there is none.
-    package func text(at path: FilePath) async throws -> String? {
-        try await status(of: path) == nil ? nil : String(decoding: try await read(path), as: UTF8.self)
-    }
-}

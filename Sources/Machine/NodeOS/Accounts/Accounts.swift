@@ -170,7 +170,7 @@ struct Accounts: Sendable {
     }
 
     private func file(_ path: FilePath) throws(Failure) -> AccountFile? {
-        try files.status(of: path) == nil ? nil : AccountFile(files.read(path))
+        try files.readIfPresent(path).map { AccountFile($0) }
     }
 
     /// Changes the account files below another root.

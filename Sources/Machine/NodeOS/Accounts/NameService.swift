@@ -48,10 +48,9 @@ final class NameService: Sendable {
 
     /// The services consulted after the files.
     private func services(of database: Database) throws(Failure) -> [String] {
-        let files = FileTree(root: "/")
-        guard try files.status(of: configuration) != nil else { return [] }
+        guard let bytes = try FileTree(root: "/").readIfPresent(configuration) else { return [] }
         let start = "\(database):"
-        let line = LineFile(try files.read(configuration)).lines.first { $0.hasPrefix(start) }
+        let line = LineFile(bytes).lines.first { $0.hasPrefix(start) }
         // Words in brackets say what to do when a lookup fails.
         let words = (line?.text ?? start).dropFirst(start.count).split { $0.isWhitespace }
         return words.filter { !["files", "compat"].contains($0) && !$0.hasPrefix("[") }.map(String.init)

@@ -19,8 +19,7 @@ struct FormattingMark: Sendable {
     }
 
     func isSet() throws(Failure) -> Bool {
-        guard try files.status(of: path) != nil else { return false }
-        return try files.read(path) == text
+        try files.readIfPresent(path) == text
     }
 
     func set() throws(Failure) {

@@ -93,7 +93,7 @@ struct KernelModules: Sendable {
     private static func underscored(_ name: String) -> String { String(name.map { $0 == "-" ? "_" : $0 }) }
 
     private func text(_ path: FilePath) throws(Failure) -> String {
-        guard try files.status(of: path) != nil else { return "" }
-        return ByteString(bytes: try files.read(path)).legible
+        guard let bytes = try files.readIfPresent(path) else { return "" }
+        return ByteString(bytes: bytes).legible
     }
 }

@@ -49,8 +49,8 @@ package struct OSRelease: Sendable, Equatable {
     /// Reads the first file that exists.
     static func read(_ files: [FilePath]) throws(Failure) -> OSRelease {
         let tree = FileTree(root: "/")
-        for file in files where try tree.status(of: file) != nil {
-            return OSRelease(parsing: ByteString(bytes: try tree.read(file)).legible)
+        for file in files {
+            if let bytes = try tree.readIfPresent(file) { return OSRelease(parsing: ByteString(bytes: bytes).legible) }
         }
         return OSRelease(parsing: "")
     }

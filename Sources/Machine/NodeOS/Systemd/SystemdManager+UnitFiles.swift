@@ -111,8 +111,10 @@ extension SystemdManager {
 
     /// The unit file's path if its `[Install]` section has `Also=`, whose units systemd would disable as well.
     private func unitAlongside(_ fragment: FilePath) throws(Failure) -> ByteString? {
-        guard !fragment.isEmpty, try FileTree(root: "/").status(of: fragment)?.kind == .regular else { return nil }
-        let lines = LineFile(try FileTree(root: "/").read(fragment)).lines
+        guard !fragment.isEmpty, let bytes = try FileTree(root: "/").readIfPresent(fragment, onlyRegular: true) else {
+            return nil
+        }
+        let lines = LineFile(bytes).lines
         return lines.contains { $0.hasPrefix("Also=") } ? ByteString(fragment) : nil
     }
 

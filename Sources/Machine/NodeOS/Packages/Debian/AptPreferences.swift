@@ -25,8 +25,8 @@ struct AptPreferences: Sendable {
         var bans: [Ban] = []
         let more = directory.appending("preferences.d")
         for file in [directory.appending("preferences")] + (try files.list(more).map { more.appending($0) }) {
-            guard try files.status(of: file) != nil else { continue }
-            let lines = LineFile(try files.read(file)).lines.map { $0.legible.filter { $0 != "\r" } }
+            guard let bytes = try files.readIfPresent(file) else { continue }
+            let lines = LineFile(bytes).lines.map { $0.legible.filter { $0 != "\r" } }
             for record in lines.split(whereSeparator: \.isEmpty) where Self.forbids(Array(record), package) {
                 let shown = record.filter { $0.first != "#" && !$0.hasPrefix("Explanation:") }
                 let isGeneral = Self.value("package", in: Array(record)) == "*"

@@ -11,7 +11,7 @@ package struct PackagePurge: Sendable {
     package static func known(on node: any NodeReader) async throws -> Set<String> {
         let file: FilePath = "/var/lib/dpkg/status"
         var status = DpkgStatus()
-        if try await node.status(of: file) != nil { status.merge(try await node.read(file)) }
+        if let bytes = try await node.readIfPresent(file) { status.merge(bytes) }
         return Set(status.entries.filter { $1.contains { $0.state != "not-installed" } }.keys)
     }
 

@@ -12,8 +12,8 @@ struct PendingHolds: Sendable {
 
     /// The names, sorted; empty if no hold has to be restored.
     func names() throws(Failure) -> [String] {
-        guard try files.status(of: file) != nil else { return [] }
-        return LineFile(try files.read(file)).lines.filter { !$0.isEmpty }.map(\.legible).sorted()
+        guard let bytes = try files.readIfPresent(file) else { return [] }
+        return LineFile(bytes).lines.filter { !$0.isEmpty }.map(\.legible).sorted()
     }
 
     func add(_ names: [String]) throws(Failure) {

@@ -190,9 +190,10 @@ struct DnfSystem: PackageSystem {
     private func requireUnlocked() async throws {
         try LockFile(path: try await database.directory().appending(".rpm.lock")).requireUnlocked()
         let files = FileTree(root: "/")
-        for file in processFiles where try files.status(of: file) != nil {
+        for file in processFiles {
+            guard let bytes = try files.readIfPresent(file) else { continue }
             // dnf leaves this file behind when killed, so only a living process counts.
-            let text = ByteString(bytes: try files.read(file)).legible.filter { !$0.isWhitespace }
+            let text = ByteString(bytes: bytes).legible.filter { !$0.isWhitespace }
             guard let pid = Int32(text), try files.status(of: FilePath("/proc/\(pid)")) != nil else { continue }
             throw Failure.busy(file, heldBy: LockFile.Owner(pid: pid))
         }
