@@ -43,124 +43,21 @@ struct Run: Sendable {
     }
 
     private func begin(once: Bool) async throws -> Pipeline.Ending {
-        let layout = ClusterLayout(clusterName: boot.clusterName)
-        let (nodeState, witness, polls) = (NodeState(node: node), StoreWitness(), BackgroundQueue())
-        let store = IdleStore(
-            url: boot.store,
-            layout: layout,
-            now: clock.stopwatch(),
-            authenticated: { AuthenticatedStore($0, keys: nodeState, witness: witness) },
-            open: { try open(boot.store) }
-        )
-        let clusterState = ClusterState(boot: boot, witness: witness, open: { store })
-        let (keepers, found) = AsyncStream.makeStream(of: AddressKeeper.self)
-        // Ends with this function and releases the address.
-        async let _ = Self.keep(keepers)
-        async let _ = polls.run()
-        let monitoring = BackgroundQueue()
-        async let _ = monitoring.run()
-        let listening = BackgroundQueue()
-        async let _ = listening.run()
-        let copying = BackgroundQueue()
-        async let _ = copying.run()
-        let keeping = BackgroundQueue()
-        async let _ = keeping.run()
-        let outage = await OutageRecord(on: node) { Date() }
-        let reported = ReportedRun(node: node, clusterState: clusterState, clock: clock, log: log, devices: devices)
-        let watched = LocalAPIServer(nodeState: nodeState, http: http)
-        let watches = ClusterWatches { try await watched.client() }
-        async let _ = watches.run(on: clock, waking: reported.wakeSignal)
-        return try await reported.run(once: once) { reporter in
+        let parts = await RunParts(of: self)
+        // These end with this function, and the first then releases the address.
+        async let _ = Self.keep(parts.keepers.stream)
+        async let _ = parts.queues.run()
+        async let _ = parts.watches.run(on: clock, waking: parts.reported.wakeSignal)
+        return try await parts.reported.run(once: once) { reporter in
             // If the inputs cannot be read, the first step reports why, and no other step can run.
-            let blueprint = (try? await nodeState.inputs()).map { StepRequirements($0.config) }
-            let inputs = InputsStep(nodeState: nodeState, blueprint: blueprint, log: log)
-            guard let blueprint else { return [inputs] }
-            await reporter.includes(etcdClusters: blueprint.etcdClusters)
-            let recess = AddressSuspension()
-            let places = etcdPlaces(clusterState, blueprint.etcdClusters, reported.backgroundQueue, recess)
-            let etcd = places.map { etcdSteps($0, store, reporter) }
-            let listener = PeerListenerStep(
-                address: boot.address,
-                exchanges: places.map(\.peers),
-                survey: controlPlaneTurn().survey,
-                job: BackgroundJob(on: listening),
-                isNeeded: {
-                    // A port that the spec gives to etcd's metrics stays theirs.
-                    let clusters = try await nodeState.inputs().config.controlPlane?.etcdClusters ?? []
-                    let isTaken = clusters.flatMap { $0.metricsURLs ?? [] }.contains {
-                        $0.hasSuffix(":\(PeerExchange.port)")
-                    }
-                    return try await nodeState.controlPlaneCount() > 1 && !isTaken
-                }
-            )
-            let metrics = MetricsWriter(
-                machine: boot.instance,
-                nodeState: nodeState,
-                reporter: reporter,
-                members: zip(places, etcd).map { ($0.etcdCluster, $1.runner) },
-                file: MetricsFile(of: "protokube", on: node) { log.warning("\($0)") }
-            )
-            monitoring.add { await monitor(metrics) }
-            let keeper = SharedValue<AddressKeeper>()
-            let address = blueprint.apiAddress == nil ? [] : addressSteps(found, keeper, recess, places)
-            // The machine that holds the API address decides; without such an address, every machine does.
-            let decides: @Sendable () -> Bool = { blueprint.apiAddress == nil || keeper.value?.isHere == true }
-            let discovery = DiscoveryStep(nodeState: nodeState, clusterState: clusterState, now: { Date() })
-            let server = StaticPodSteps(
-                of: self,
-                reporter: reporter,
-                etcd: places,
-                recess: recess,
-                outage: outage,
-                discovery: discovery,
-                waking: reported.wakeSignal
-            )
-            let cloud = cloudSteps(blueprint.etcdClusters, witness, watches)
-            let publishing: [any Step] =
-                address + [listener, discovery] + carrierSteps(blueprint.carriers, clusterState, reporter) + [
-                    server.idle
-                ]
-            let main = etcd.first?.member ?? []
-            let volumes: [any Step] = cloud.volumes + main.dropLast()
-            let serving: [any Step] = [server.early] + main.suffix(1)
-            let otherMembers = etcd.dropFirst().flatMap(\.member)
-            let between: [any Step] = otherMembers.isEmpty ? [] : [server.early.again]
-            var stages: [[any Step]] = [[inputs], publishing, volumes, serving, between, otherMembers]
-            if blueprint.awaitsSnapshot, await !StandbyStep.hasEnded(on: node) {
-                let registers = StoreRegisters(layout: layout, etcdCluster: EtcdClusterConfig.names[0]) {
-                    AuthenticatedStore(try open(boot.store), keys: nodeState, witness: witness)
-                }
-                stages = [
-                    [inputs], volumes, otherMembers, [StandbyStep(registers: registers, node: node)], publishing,
-                    serving,
-                ]
-            }
-            var steps = stages.flatMap(\.self) + etcd.flatMap(\.upkeep)
-            let copiers = zip(places, etcd).map { place, steps in
-                BackupCopier(of: place, leads: { [runner = steps.runner] in await runner.leads }, open: open)
-            }
-            steps += [
-                BackupCopyStep(copiers: copiers, job: BackgroundJob(on: copying), now: clock.stopwatch()),
-                RecoveryCopyStep(nodeState: nodeState, clusterState: clusterState, job: BackgroundJob(on: keeping)),
-            ]
-            // Workers wait for the turns, so nothing but the API server comes before them.
-            steps += [server.handover, server.apiServer, turnStep(places, watches, reporter)]
-            steps +=
-                server.later + cloud.machines
-                + terminationSteps(blueprint.terminationQueue, blueprint.termination ?? .init(), on: polls)
-            let members = Dictionary(uniqueKeysWithValues: zip(blueprint.etcdClusters, etcd.map(\.runner)))
-            steps += clusterSteps(clusterState, reporter, watches, decides)
-            if blueprint.isEnrolled {
-                let balancer = NodeBalancerStep(
-                    config: { try await nodeState.inputs().config },
-                    client: { try await watched.client() },
-                    watches: watches,
-                    addresses: { try await clusterState.addresses(nodeState) },
-                    decides: decides
-                )
-                steps.append(balancer)
-            }
-            return steps + [doorbellStep(watches), maintenanceStep(members, witness, watches, decides)]
+            let needs = (try? await parts.nodeState.inputs()).map { StepRequirements($0.config) }
+            let inputs = InputsStep(nodeState: parts.nodeState, blueprint: needs, log: log)
+            guard let needs else { return [inputs] }
+            await reporter.includes(etcdClusters: needs.etcdClusters)
+            let list = StepList(of: self, parts, for: needs, reporter: reporter)
+            parts.queues.monitoring.add { [metrics = list.metrics] in await monitor(metrics) }
+            let standsBy = needs.awaitsSnapshot ? await !StandbyStep.hasEnded(on: node) : false
+            return [inputs] + list.steps(standingBy: standsBy)
         }
     }
 
@@ -168,7 +65,7 @@ struct Run: Sendable {
         for await keeper in keepers { await keeper.run() }
     }
 
-    private func addressSteps(
+    func addressSteps(
         _ found: AsyncStream<AddressKeeper>.Continuation,
         _ kept: SharedValue<AddressKeeper>,
         _ recess: AddressSuspension,
@@ -255,7 +152,7 @@ struct Run: Sendable {
         }
     }
 
-    private func etcdSteps(_ place: EtcdPlace, _ store: IdleStore, _ reporter: Reporter) -> EtcdSteps {
+    func etcdSteps(_ place: EtcdPlace, _ store: IdleStore, _ reporter: Reporter) -> EtcdSteps {
         EtcdSteps(
             place,
             log: "journalctl -u etcd-\(place.etcdCluster)",

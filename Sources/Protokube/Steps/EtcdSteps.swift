@@ -5,10 +5,12 @@ import NodeAPI
 
 /// The steps of one etcd cluster.
 struct EtcdSteps {
-    /// The volume and this machine's member, which every later step needs.
-    ///
     /// The volume grows before the wait for etcd, which does not start on a full one.
-    let member: [any Step]
+    let volume: [any Step]
+    /// Starts this machine's member, and waits until it serves.
+    let start: any Step
+    /// The volume and this machine's member, which every later step needs.
+    var member: [any Step] { volume + [start] }
     /// Steps that nothing waits for: free space, the release of the program, and scheduled and requested backups.
     let upkeep: [any Step]
     let runner: EtcdMemberRunner
@@ -40,17 +42,15 @@ struct EtcdSteps {
             spec: { try await site.spec() },
             idling: idleStore.map { ($0, site.now) }
         )
-        member = [
-            VolumeStep(site: site), VolumeGrowthStep(site: site),
-            EtcdStep(
-                etcdCluster: site.etcdCluster,
-                member: runner,
-                log: log,
-                generation: generation,
-                serves: { await site.serves() },
-                rollback: { trial.value?.rollback }
-            ),
-        ]
+        volume = [VolumeStep(site: site), VolumeGrowthStep(site: site)]
+        start = EtcdStep(
+            etcdCluster: site.etcdCluster,
+            member: runner,
+            log: log,
+            generation: generation,
+            serves: { await site.serves() },
+            rollback: { trial.value?.rollback }
+        )
         upkeep = [
             EtcdSpaceStep(site: site, member: runner, turn: turn, pass: BackgroundJob(on: backgroundQueue)),
             EtcdProgramStep(site: site),
