@@ -21,6 +21,9 @@ import Testing
         }
         func ensureRunning(_ start: EtcdStart) { running.value = settings }
         func stop() { running.value = nil }
+
+        func checkStart() {}
+        func checkInstalled() {}
     }
 
     /// A member whose settings are a number, and which exits with the fatal ones.

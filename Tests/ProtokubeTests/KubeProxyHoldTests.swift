@@ -2,6 +2,7 @@
 import Core
 import FoundationEssentials
 import NodeAPI
+import NodeTesting
 import StateStore
 import Testing
 

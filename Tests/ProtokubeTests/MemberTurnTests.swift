@@ -15,6 +15,9 @@ struct MemberTurnTests {
         func process() -> MemberObservation.Process { .running(isCurrent: false) }
         func ensureRunning(_ start: EtcdStart) {}
         func stop() {}
+
+        func checkStart() {}
+        func checkInstalled() {}
     }
 
     private let api = FakeTurnAPI.controlPlanes()

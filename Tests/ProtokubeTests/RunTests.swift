@@ -30,6 +30,10 @@ import Testing
     struct Clean: FilesystemTools {
         func check(_ device: FilePath, filesystem: String) {}
         func grow(_ device: FilePath, filesystem: String, mountPoint: FilePath) {}
+
+        func growsMounted(_ filesystem: String) -> Bool { true }
+        func growUnmounted(_ device: FilePath) {}
+        func zeroEnds(of device: FilePath, size: Int64) {}
     }
 
     /// Reports the contents of etcd's file as its version.

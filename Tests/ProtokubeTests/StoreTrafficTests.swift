@@ -83,7 +83,7 @@ import Testing
         let state = ClusterState(boot: Bench.boot) { idle }
         let site = machine.run.etcdPlaces(state, ["main"], BackgroundQueue(), AddressSuspension())[0]
         let member = EtcdMemberRunner(
-            make: { try await site.agent() },
+            make: { try await site.agent(peers: nil, exits: nil) },
             spec: { try await site.spec() },
             idling: (idle, now)
         )

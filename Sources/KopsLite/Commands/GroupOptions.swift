@@ -10,8 +10,6 @@ struct GroupOptions: ParsableArguments {
     @Option(name: .customLong("instance-group-roles"), help: "Only these roles: control-plane, node.")
     var roles: [String] = []
 
-    var isEmpty: Bool { groups.isEmpty && roles.isEmpty }
-
     func validate() throws {
         if (groups + roles).contains(where: { $0.split(separator: ",").isEmpty }) {
             throw ValidationError("--instance-group and --instance-group-roles cannot be empty")

@@ -23,10 +23,4 @@ public struct AddonResult: Sendable, Equatable {
         self.name = name
         self.outcome = outcome
     }
-
-    /// Whether the add-on is in the cluster as declared.
-    public var succeeded: Bool {
-        if case .failed = outcome { return false }
-        return true
-    }
 }

@@ -98,14 +98,6 @@ public protocol NodeWriter: NodeReader {
     func pinImage(_ identifier: String, in runtime: String) async throws
 }
 
-extension NodeWriter {
-    /// Does nothing.
-    public func pinImage(_ identifier: String, in runtime: String) async throws {}
-
-    /// Does nothing, so that such a device is refused.
-    public func clearNoise(on device: FilePath) async throws {}
-}
-
 /// A path's status according to stat(2).
 public struct FileStatus: Sendable, Equatable {
     /// The types of file that tasks distinguish.

@@ -253,7 +253,7 @@ actor StatusReporter: ConvergeObserver {
     /// The last report on this machine.
     static func newest(on node: any NodeReader) async -> AgentStatus? {
         let files = [try? await node.read(journal), try? await node.read(overflow)]
-        return files.compactMap { try? $0.map(AgentStatus.init(parsing:)) }.max { $0.updated < $1.updated }
+        return files.compactMap { try? $0.map { try AgentStatus(parsing: $0) } }.max { $0.updated < $1.updated }
     }
 }
 

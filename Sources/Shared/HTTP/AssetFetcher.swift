@@ -11,7 +11,7 @@ public struct AssetFetcher: Sendable {
     public typealias Observer = @Sendable (RemoteFile, AssetEvent) -> Void
 
     private static let width = 4
-    private let cache: AssetCache
+    let cache: AssetCache
     private let http: any HTTPClient
     private let clock: any Clock<Duration>
     private let rounds: Int
@@ -46,15 +46,6 @@ public struct AssetFetcher: Sendable {
         self.hedge = hedge
         self.timeouts = timeouts
         self.allowed = allowed
-    }
-
-    /// The path of a file in the cache, whether it exists or not.
-    public func path(of file: RemoteFile) -> FilePath { cache.path(of: file.sha256) }
-
-    /// Whether the cache has a file with valid content; changes nothing.
-    public func has(_ file: RemoteFile) async throws -> Bool {
-        try Self.check(file)
-        return try await cache.has(file.sha256, remember: false)
     }
 
     /// Downloads all files into the cache.

@@ -39,4 +39,7 @@ struct SimulatedBackups: BackupVault {
             return Failure(.permanent, code: "backup-differs", "\(backup) cannot be restored")
         }
     }
+
+    func taken(before step: String) -> String? { nil }
+    func digest(of backup: String) -> String? { nil }
 }

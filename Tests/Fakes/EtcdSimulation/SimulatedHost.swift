@@ -109,6 +109,10 @@ struct SimulatedHost: MemberHost {
             world.volumes[volume].data = world.found(start, volume, with: found.writes)
         }
     }
+
+    func setAsideDamaged() async throws { try await setAside(.replaced) }
+    func checkStart() {}
+    func room() -> VolumeSpace? { nil }
 }
 
 extension World {

@@ -36,6 +36,9 @@ public actor CrashableNode: NodeWriter {
         isCrashed = true
         return FakeCrash(writes: writes)
     }
+
+    /// Does nothing, so that such a device is refused.
+    public func clearNoise(on device: FilePath) {}
 }
 
 extension CrashableNode: ContractNode {

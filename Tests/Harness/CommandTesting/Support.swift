@@ -5,6 +5,7 @@ import ClusterAPI
 import Core
 import Foundation
 import HTTP
+import NodeTesting
 import Operations
 import StateStore
 import Synchronization

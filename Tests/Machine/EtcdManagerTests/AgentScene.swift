@@ -193,4 +193,6 @@ private struct NoBackups: BackupVault {
     func take(before step: String, from endpoint: String) throws { throw ScriptedMembers.Unasked() }
     func fault(of backup: String) -> Failure? { nil }
     func digest(of backup: String) async throws -> String? { "stored" }
+
+    func taken(before step: String) -> String? { nil }
 }

@@ -107,4 +107,7 @@ private actor StoppableEtcd: EtcdSupervisor {
     func process() -> MemberObservation.Process { isRunning ? .running(isCurrent: true) : .stopped }
     func ensureRunning(_ start: EtcdStart) { isRunning = true }
     func stop() { isRunning = false }
+
+    func checkStart() {}
+    func checkInstalled() {}
 }

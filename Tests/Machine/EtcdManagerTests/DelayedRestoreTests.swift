@@ -18,6 +18,9 @@ import Testing
             if let error = obstacle.withLock({ $0 }) { throw error }
             return nil
         }
+
+        func taken(before step: String) -> String? { nil }
+        func digest(of backup: String) -> String? { nil }
     }
 
     @Test func theLeaderWarnsFromAFailedTestUntilOnePasses() async throws {

@@ -104,18 +104,17 @@ struct EtcdKeysTests {
     @Test(arguments: EtcdBinaries.minors) func leasesTakeTheirKeysAlong(minor: Int) async throws {
         try await RealEtcdCluster.run(EtcdBinaries(minor: minor), members: 1) { cluster in
             let (gateway, a) = (cluster.gateway, cluster.endpoint("a"))
-            let lease = try await gateway.grantLease(seconds: 600, at: a)
-            #expect(lease.granted == 600)
-            try await gateway.put([1], [1], lease: lease.id, at: a)
-            #expect(try await gateway.range(EtcdRange(key: [1]), at: a).pairs.map(\.lease) == [lease.id])
-            #expect(try await gateway.grantLease(id: 77, seconds: 60, at: a).id == 77)
-            try await expectRejected { _ = try await gateway.grantLease(id: 77, seconds: 60, at: a) }
-            let left = try #require(await gateway.lease(lease.id, at: a))
+            try await gateway.grantLease(id: 76, seconds: 600, at: a)
+            try await gateway.put([1], [1], lease: 76, at: a)
+            #expect(try await gateway.range(EtcdRange(key: [1]), at: a).pairs.map(\.lease) == [76])
+            try await gateway.grantLease(id: 77, seconds: 60, at: a)
+            try await expectRejected { try await gateway.grantLease(id: 77, seconds: 60, at: a) }
+            let left = try #require(await gateway.lease(76, at: a))
             #expect(left.granted == 600 && (1...600).contains(left.remaining))
-            #expect(Set(try await gateway.leases(at: a)) == [lease.id, 77])
-            try await gateway.revokeLease(lease.id, at: a)
-            try await gateway.revokeLease(lease.id, at: a)
-            #expect(try await gateway.lease(lease.id, at: a) == nil)
+            #expect(Set(try await gateway.leases(at: a)) == [76, 77])
+            try await gateway.revokeLease(76, at: a)
+            try await gateway.revokeLease(76, at: a)
+            #expect(try await gateway.lease(76, at: a) == nil)
             #expect(try await gateway.range(.all, at: a).count == 0)
         }
     }

@@ -160,6 +160,9 @@ private final class Starts: EtcdSupervisor {
     func process() -> MemberObservation.Process { isRunning.withLock { $0 ? .running(isCurrent: true) : .stopped } }
     func ensureRunning(_ start: EtcdStart) { isRunning.withLock { $0 = true } }
     func stop() { isRunning.withLock { $0 = false } }
+
+    func checkStart() {}
+    func checkInstalled() {}
 }
 
 /// The kernel's information about this process (proc(5)).

@@ -209,10 +209,17 @@ actor VolumeMachine: NodeWriter {
     func loadKernelModule(_ name: String) {}
     func importImage(_ archive: FilePath, into runtime: String) -> [String] { [] }
     func removeImage(_ identifier: String, from runtime: String) {}
+
+    func pinImage(_ identifier: String, in runtime: String) {}
+    func clearNoise(on device: FilePath) {}
 }
 
 /// Finds every file system clean and as large as its device.
 struct CleanTools: FilesystemTools {
     func check(_ device: FilePath, filesystem: String) {}
     func grow(_ device: FilePath, filesystem: String, mountPoint: FilePath) {}
+
+    func growsMounted(_ filesystem: String) -> Bool { true }
+    func growUnmounted(_ device: FilePath) {}
+    func zeroEnds(of device: FilePath, size: Int64) {}
 }

@@ -32,7 +32,7 @@ import Testing
 
     @Test func anotherMinorNeedsADrain() throws {
         let change = try #require(change { $0.kubernetesVersion = "1.25.0" })
-        let failure = change.failure(of: "node-1", in: "demo.example.com", generation: 7)
+        let failure = change.failure(of: "node-1", in: "demo.example.com", generation: 7, cloud: nil)
         #expect(failure.code == "waits-for-operator")
         #expect(
             failure.message == "node-1 cannot follow generation 7 by itself: the node has to be drained first, because"
@@ -44,7 +44,9 @@ import Testing
 
     @Test func anotherRuntimeOrRoleNeedsAnotherMachine() throws {
         for change in [change { $0.containerRuntime = .docker }, change { $0.role = .controlPlane }] {
-            let hint = try #require(change?.failure(of: "node-1", in: "demo.example.com", generation: 7).hint)
+            let hint = try #require(
+                change?.failure(of: "node-1", in: "demo.example.com", generation: 7, cloud: nil).hint
+            )
             #expect(hint.contains("kopslite delete instance node-1 --name demo.example.com;"))
         }
     }

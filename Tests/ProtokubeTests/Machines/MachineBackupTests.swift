@@ -26,7 +26,10 @@ import Testing
             backgroundQueue: BackgroundQueue(),
             programs: EtcdVersionCache()
         )
-        let member = EtcdMemberRunner(make: { try await site.agent() }, spec: { try await site.spec() })
+        let member = EtcdMemberRunner(
+            make: { try await site.agent(peers: nil, exits: nil) },
+            spec: { try await site.spec() }
+        )
         return EtcdBackupStep(
             site: site,
             member: member,

@@ -226,3 +226,10 @@ final class EventLog: Sendable {
         }
     }
 }
+
+extension AssetFetcher {
+    fileprivate func path(of file: RemoteFile) -> FilePath { cache.path(of: file.sha256) }
+
+    /// Whether the cache has a file with valid content; changes nothing.
+    fileprivate func has(_ file: RemoteFile) async throws -> Bool { try await cache.has(file.sha256, remember: false) }
+}

@@ -26,7 +26,6 @@ struct ManagedGroup {
     }
 
     var path: String { document.text("selfLink").resourcePath }
-    var zone: String { document.text("zone").resourceName }
     var instanceGroup: String { document.text("baseInstanceName") }
     var template: String { document["versions"]?[0]?.text("instanceTemplate").resourcePath ?? "" }
     var size: Int { if case .int(let size)? = document["targetSize"] { size } else { 0 } }

@@ -113,8 +113,6 @@ struct LocalControlGroups: Sendable {
 
     func remove(_ name: String) -> Bool { directories(of: name).map(Self.removeTree).allSatisfy { $0 } }
 
-    func exists(_ name: String) -> Bool { directories(of: name).contains(where: \.exists) }
-
     private static func children(_ directory: FilePath) -> [FilePath] {
         // Nearly all entries are files, and making a path of each would take most of a command's time.
         let parent = directory.string

@@ -84,15 +84,6 @@ public struct BackupProver: Sendable {
         return [untried, oldest?.1].compactMap(\.self)
     }
 
-    /// Tests the backups that are due and returns them with their proofs, including damaged ones.
-    ///
-    /// - Throws: As ``prove(_:)``, after all due backups were attempted.
-    public func proveDue() async throws -> [StoredBackup] {
-        var tried: [StoredBackup] = []
-        try await proveDue(after: BackupAttempts(), into: &tried)
-        return tried
-    }
-
     /// Tests the backups that are due; `tried` gets the tested ones even if others could not be tested.
     func proveDue(after attempts: BackupAttempts, into tried: inout [StoredBackup]) async throws {
         var failure: (any Error)?

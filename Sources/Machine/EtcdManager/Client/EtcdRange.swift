@@ -47,9 +47,6 @@ public struct EtcdRange: Sendable, Equatable {
         return EtcdRange(key: prefix, end: end(ofPrefix: prefix))
     }
 
-    /// The keys with a prefix; all keys if it is empty.
-    public static func prefix(_ prefix: String) -> EtcdRange { .prefix(Array(prefix.utf8)) }
-
     /// The first key after all with this prefix; `[0]`, meaning no end, if there is none.
     private static func end(ofPrefix prefix: [UInt8]) -> [UInt8] {
         var end = prefix

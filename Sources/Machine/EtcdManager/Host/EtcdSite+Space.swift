@@ -6,16 +6,9 @@ extension EtcdSite {
     /// - Parameters:
     ///   - view: The cluster as this machine, its leader, last saw it.
     ///   - history: The same instance on every call.
+    ///   - turn: Keeps a defragmentation apart from restarts.
     ///   - pauses: Called with the member that stops serving, and with `nil` once all serve again.
     /// - Throws: As ``SpaceKeeper/pass(_:)``.
-    public func keepSpace(
-        _ view: MembershipView,
-        _ history: SpaceHistory,
-        pauses: @escaping @Sendable (String?) -> Void
-    ) async throws {
-        try await keepSpace(view, history, turn: DefragmentationTurn(), pauses: pauses)
-    }
-
     package func keepSpace(
         _ view: MembershipView,
         _ history: SpaceHistory,

@@ -62,8 +62,6 @@ extension EtcdSite {
     public func backupRecipients() async throws -> [RecipientKey] { [] }
     /// Backups that are not encrypted need no key.
     public func backupKey() async throws -> ReaderKey? { nil }
-    /// The same intervals as in kops.
-    public func backupPolicy() async throws -> BackupPolicy { .standard }
 
     var layout: ClusterLayout { ClusterLayout(clusterName: clusterName) }
     /// The commands with which an operator manages the etcd cluster.
@@ -126,10 +124,7 @@ extension EtcdSite {
         )
     }
 
-    /// This machine's agent, which does not lead yet.
-    public func agent() async throws -> EtcdAgent { try await agent(peers: nil, exits: nil) }
-
-    /// The same, with the other members' machines and etcd's journal.
+    /// This machine's agent, which does not lead yet, with the other members' machines and etcd's journal.
     package func agent(
         peers: (any MemberPeers)?,
         exits: EtcdExits?,

@@ -21,11 +21,6 @@ public protocol EtcdSupervisor: Sendable {
 extension EtcdSupervisor {
     /// Does nothing: etcd's own record decides.
     public func admitRestart() async throws {}
-
-    /// Does nothing: whoever starts etcd knows its binary.
-    public func checkStart() async throws {}
-    /// Does nothing: whoever starts etcd knows its binary.
-    public func checkInstalled() async throws {}
 }
 
 extension EtcdService: EtcdSupervisor {}

@@ -40,15 +40,6 @@ public enum DisplacedData: String, Sendable {
     case unfinished
 }
 
-extension MemberHost {
-    /// Sets it aside as replaced data.
-    public func setAsideDamaged() async throws { try await setAside(.replaced) }
-    /// Does nothing: the host runs whatever is declared.
-    public func checkStart() async throws {}
-    /// Returns `nil`: unknown.
-    public func room() async throws -> VolumeSpace? { nil }
-}
-
 /// What a member's etcd is started with beyond its machine's settings; etcd only reads it while it has no data.
 public struct EtcdStart: Sendable, Equatable {
     /// Whether to create a cluster or join one.
@@ -203,11 +194,6 @@ public protocol BackupVault: Sendable {
 }
 
 extension BackupVault {
-    /// None: this vault does not tell.
-    public func taken(before step: String) async throws -> String? { nil }
-    /// None, so that this vault refuses every restore that names a digest.
-    public func digest(of backup: String) async throws -> String? { nil }
-
     /// The failure if a backup is not the one that an operator has chosen; `nil` if it is, or if no digest was named.
     func mismatch(of backup: String, with wanted: String?, _ commands: OperatorCommands) async throws -> Failure? {
         guard let wanted, try await digest(of: backup) != wanted else { return nil }

@@ -264,9 +264,9 @@ extension EtcdMigration {
         // Keys with the same expiry may differ by a second in their remaining time.
         let seconds = max(1, snapshot.remaining(of: expiry, now: client.now()) + 1)
         do {
-            _ = try await client.ask { endpoint in
+            try await client.ask { endpoint in
                 let id = MigrationMarker.lease(expiring: expiry.second)
-                return try await gateway.grantLease(id: id, seconds: seconds, at: endpoint)
+                try await gateway.grantLease(id: id, seconds: seconds, at: endpoint)
             }
         } catch EtcdError.rejected(_, let reason) where reason.hasSuffix("lease already exists") {}
     }

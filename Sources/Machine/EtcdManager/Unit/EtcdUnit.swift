@@ -99,8 +99,6 @@ public struct EtcdUnit: Sendable, Equatable {
 
     /// The unit's name, such as `etcd-main.service`.
     public var name: String { "etcd-\(etcdCluster).service" }
-    /// The path of the unit file.
-    public var path: FilePath { FilePath("/etc/systemd/system").appending(name) }
 
     /// etcd's flags, except for those in ``environment(_:)``.
     ///

@@ -28,16 +28,6 @@ public protocol FilesystemTools: Sendable {
     func zeroEnds(of device: FilePath, size: Int64) async throws
 }
 
-extension FilesystemTools {
-    /// Returns `true`.
-    public func growsMounted(_ filesystem: String) -> Bool { true }
-    /// Does nothing: all file systems grow while they are mounted.
-    public func growUnmounted(_ device: FilePath) async throws {}
-
-    /// Does nothing, so that a device with noise is refused as not blank.
-    public func zeroEnds(of device: FilePath, size: Int64) async throws {}
-}
-
 /// Uses e2fsprogs and xfsprogs on this machine.
 public struct FilesystemPrograms: FilesystemTools {
     private let runner: any CommandRunner

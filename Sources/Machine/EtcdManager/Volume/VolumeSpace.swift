@@ -32,12 +32,8 @@ public struct VolumeSpace: Sendable, Equatable {
     ///   - free: The space that etcd can still use, in bytes.
     ///   - database: The size of the database. If it is older than quotas and larger than this one, it may use all of
     ///     the space, since a restarted etcd must not reject what it accepted before.
-    public init(size: Int64, free: Int64, database: Int64 = 0) {
-        self.init(size: size, free: free, database: database, declaredQuota: nil)
-    }
-
-    /// A declared quota counts as far as the volume has room for it, unless the database is larger already.
-    package init(size: Int64, free: Int64, database: Int64, declaredQuota: Int64?) {
+    ///   - declaredQuota: It counts as far as the volume has room for it, unless the database is larger already.
+    public init(size: Int64, free: Int64, database: Int64 = 0, declaredQuota: Int64? = nil) {
         self.size = size
         self.free = free
         // Most file systems reserve 5% for root.

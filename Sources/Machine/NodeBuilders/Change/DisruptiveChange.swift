@@ -34,12 +34,7 @@ public enum DisruptiveChange: Sendable, Equatable {
         return new.role == .node || new.minor ?? 0 >= old.minor ?? 0
     }
 
-    /// The reason why a machine stays as it is, with the commands that change it.
-    public func failure(of machine: String, in cluster: String, generation: Int) -> Failure {
-        failure(of: machine, in: cluster, generation: generation, cloud: nil)
-    }
-
-    /// The same, with only those commands that work in a cloud.
+    /// The reason why a machine stays as it is, with those commands that change it which work in its cloud.
     package func failure(of machine: String, in cluster: String, generation: Int, cloud: CloudFacts?) -> Failure {
         let advice = MachineAdvice(for: cluster, cloud)
         let shortcut = advice.entersMachines ? " (\(advice.running("nodeup apply", on: machine)))" : ""

@@ -3,15 +3,12 @@ import Core
 import FoundationEssentials
 
 extension AgentStatus {
-    /// Decodes a report from the store.
+    /// Decodes a report from the store, if asked without the ``spans``, which take most of the time.
     ///
     /// Times are ISO 8601, or seconds since 2001, the default of `JSONEncoder`.
     ///
     /// - Throws: `DecodingError` if the bytes are not a valid report.
-    public init(parsing bytes: [UInt8]) throws { try self.init(parsing: bytes, withSpans: true) }
-
-    /// The same, but it can leave out the ``spans``, which take most of the time.
-    package init(parsing bytes: [UInt8], withSpans: Bool) throws {
+    public init(parsing bytes: [UInt8], withSpans: Bool = true) throws {
         let decoder = JSONDecoder()
         if let key = Self.skipsSpans, !withSpans { decoder.userInfo[key] = true }
         decoder.dateDecodingStrategy = .custom { decoder in

@@ -20,15 +20,10 @@ public struct S3Store: StateStore {
     /// Whether the server has turned out to want `If-Match` without quotes, as Ceph and Spaces do.
     private let quirk = BareETags()
 
-    /// Creates a store without accessing it.
+    /// Creates a store without accessing it; with an `owner`, S3 denies its requests unless that account has the bucket.
     ///
     /// - Throws: ``StoreError/badURL(_:reason:)``.
-    public init(url: String, context: StoreContext = .live) throws(StoreError) {
-        try self.init(url: url, owner: nil, context: context)
-    }
-
-    /// Creates a store whose requests S3 denies unless an account owns the bucket; `nil` stands for any.
-    package init(url: String, owner: String?, context: StoreContext) throws(StoreError) {
+    public init(url: String, owner: String? = nil, context: StoreContext = .live) throws(StoreError) {
         var location = try S3Location(url, context)
         location.owner = owner
         self.location = location

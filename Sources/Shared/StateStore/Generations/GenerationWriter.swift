@@ -44,26 +44,6 @@ public struct GenerationWriter: Sendable {
         self.keyring = keyring
     }
 
-    /// Publishes a generation.
-    ///
-    /// - Parameters:
-    ///   - objects: The bytes by name, such as `nodes/control-plane-a.json`.
-    ///   - previous: The head that the objects were planned against; `nil` if there was none.
-    ///   - message: The reason, in one line.
-    ///   - now: The publication time.
-    /// - Returns: The new head.
-    /// - Throws: ``GenerationError/raced(cluster:expected:found:)`` if `previous` is no longer in force;
-    ///   ``StoreError``.
-    @discardableResult
-    public func publish(
-        objects: [String: [UInt8]],
-        previous: PublishedHead?,
-        message: String,
-        now: Date
-    ) async throws -> PublishedHead {
-        try await publish(objects: objects, over: PublicationBase(previous), message: message, now: now).head
-    }
-
     /// Publishes a generation in place of the current one, even if that is damaged.
     ///
     /// - Parameters:

@@ -73,6 +73,9 @@ struct StormEtcd: EtcdSupervisor {
         }
         return absent
     }
+
+    func checkStart() {}
+    func checkInstalled() {}
 }
 
 /// The members' etcd as seen from one machine, with its current certificate and trusted CAs.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import Foundation
+import NodeTesting
 import Operations
 import PKI
 import StateStore

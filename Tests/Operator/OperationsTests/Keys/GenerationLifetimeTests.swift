@@ -2,6 +2,7 @@
 import ClusterAPI
 import Core
 import Foundation
+import NodeTesting
 import Operations
 import StateStore
 import TestSupport

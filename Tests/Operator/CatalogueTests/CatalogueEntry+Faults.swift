@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
+import Core
+import NodeAPI
+
+@testable import Catalogue
+
+extension CatalogueEntry {
+    /// The members that are taken as they are, and those that are filled in.
+    private static let fixedMembers: Set<String> = [
+        "choices", "clouds", "consecutiveMinors", "default", "field", "files", "name", "releases", "reloads",
+        "settings", "source", "withoutProtocols",
+    ]
+    private static let filledMembers: Set<String> = [
+        "chart", "fixed", "namespace", "needs", "objects", "patches", "provides", "refusals", "replace", "use",
+        "values",
+        "warnings",
+    ]
+
+    /// Its mistakes, given the parameters that all entries share.
+    func faults(with shared: JSONValue) -> [String] {
+        var check = NotationCheck(parameters: shared)
+        check.parameters["settings"] = settings(in: [:])
+        let releases = (document["releases"]?.array ?? []) + [document["otherReleases"] ?? [:]]
+        check.parameters["release"] = .object(releases.reduce(into: [:]) { $0.merge($1.object ?? [:]) { $1 } })
+        // One member of `let` cannot use another.
+        var found = check.faults(in: document["let"] ?? [:])
+        check.parameters["let"] = document["let"]
+        found += NotationCheck(parameters: ["version": ""]).faults(in: document["otherReleases"] ?? [:])
+        for (member, value) in (document.object ?? [:]).sorted(by: { $0.key < $1.key }) {
+            if Self.filledMembers.contains(member) {
+                found += check.faults(in: value)
+            } else if !Self.fixedMembers.contains(member), member != "let", member != "otherReleases" {
+                found.append("an entry has no member \(member)")
+            }
+        }
+        let needs = document["needs"]?.object?.keys.filter { !AddonNeeds.members.contains($0) } ?? []
+        found += needs.sorted().map { "there is no need \($0)" }
+        found += Self.texts(in: document["needs"]?["ports"]).filter { !AddonNeeds.isPort($0) }.map {
+            "no firewall could admit \($0)"
+        }
+        found += Self.texts(in: document["provides"]).filter { Capability(rawValue: $0) == nil }.map {
+            "there is no capability \($0)"
+        }
+        for chain in document["needs"]?["chains"]?.array ?? [] where AddonChain(document: chain) == nil {
+            found.append("a chain needs a name, a table, a hook, a namespace and a container")
+        }
+        if name.isEmpty || field.isEmpty { found.append("an entry needs a name and a field") }
+        return found.map { "\(name): \($0)" }
+    }
+
+    /// The texts in all branches.
+    private static func texts(in value: JSONValue?) -> [String] {
+        if let members = value?.object { return texts(in: members["$then"]) + texts(in: members["$else"]) }
+        return value?.array?.flatMap(texts) ?? value?.scalarText.map { [$0] } ?? []
+    }
+}
