@@ -5,7 +5,9 @@ import FoundationEssentials
 import Logging
 import Monitoring
 import NodeAPI
+import NodeBuilders
 import StateStore
+import Turns
 
 /// The steps of a control plane, in their order.
 struct StepList {

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
-import EtcdManager
 import KubeAPI
 import Logging
 import NodeTesting
 import Synchronization
 import Testing
 
+@testable import EtcdManager
 @testable import Protokube
 
 /// The address stays with a holder that is slow, and moves although the Lease cannot be written.

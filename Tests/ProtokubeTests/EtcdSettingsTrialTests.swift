@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import Core
-import EtcdManager
 import EtcdRecords
 import NodeTesting
 import StateStore
 import SystemPackage
 import Testing
 
+@testable import EtcdManager
 @testable import Protokube
 
 /// A member keeps the settings that have worked, and goes back to them.

@@ -7,6 +7,7 @@ import StateStore
 import SystemPackage
 import Testing
 
+@testable import EtcdRecords
 @testable import Protokube
 
 /// protokube as a whole, with harmful values in etcd's records.

@@ -17,10 +17,4 @@ public struct AddonResult: Sendable, Equatable {
     public var name: String
     /// What happened to it.
     public var outcome: Outcome
-
-    /// Makes a result from its parts.
-    public init(name: String, outcome: Outcome) {
-        self.name = name
-        self.outcome = outcome
-    }
 }

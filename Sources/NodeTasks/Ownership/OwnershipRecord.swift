@@ -29,8 +29,6 @@ struct OwnershipRecord: Equatable {
     /// By ownership key, as bytes, since keys contain paths.
     var marks: [ByteString: Mark] = [:]
 
-    init(list: String) { self.list = list }
-
     /// The path of a list's record.
     static func path(of list: String) -> FilePath {
         directory.appending("\(list.utf8.sha256.prefix(16)).owned")

@@ -13,8 +13,6 @@ struct NodeState: Sendable {
     /// What was parsed last, as steps ask for the inputs all the time.
     private let parsed = SharedValue<(bytes: [UInt8], inputs: NodeInputs)>()
 
-    init(node: any NodeWriter) { self.node = node }
-
     /// The current sealed inputs, which nodeup may replace at any time.
     ///
     /// - Throws: ``Failure`` `not-sealed` (waiting), `inputs-damaged`, `not-control-plane` (permanent).

@@ -17,12 +17,6 @@ struct BackupCopyStep: Step {
     let isEssential = false
     let isIndependent = true
 
-    init(copiers: [BackupCopier], job: BackgroundJob<Void>, now: @escaping @Sendable () -> Duration) {
-        self.copiers = copiers
-        self.job = job
-        self.now = now
-    }
-
     func poll(after failure: Failure) -> Duration? { cadence }
 
     func converge(_ observer: any StepObserver) async throws {

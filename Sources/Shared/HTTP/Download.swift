@@ -8,31 +8,14 @@ public struct Download: Sendable {
     /// The target; existing content is taken as the beginning of the file.
     public var file: FilePath
     /// The time limits.
-    public var timeouts: Timeouts
+    public var timeouts = Timeouts()
     /// The total size in bytes, if known; a source with a different size is refused.
     public var size: Int64?
     /// Whether redirects are followed; otherwise they cause a permanent `redirect-refused`.
-    public var followsRedirects: Bool
+    public var followsRedirects = true
     /// Receives the progress as bytes arrive, and about once a second otherwise; called from any thread, must not
     /// block.
-    public var progress: @Sendable (DownloadProgress) -> Void
-
-    /// Creates a description from its parts.
-    public init(
-        url: String,
-        file: FilePath,
-        timeouts: Timeouts = Timeouts(),
-        size: Int64? = nil,
-        followsRedirects: Bool = true,
-        progress: @escaping @Sendable (DownloadProgress) -> Void = { _ in }
-    ) {
-        self.url = url
-        self.file = file
-        self.timeouts = timeouts
-        self.size = size
-        self.followsRedirects = followsRedirects
-        self.progress = progress
-    }
+    public var progress: @Sendable (DownloadProgress) -> Void = { _ in }
 }
 
 /// The progress of a download.
@@ -41,10 +24,4 @@ public struct DownloadProgress: Sendable, Equatable {
     public var arrived: Int
     /// The total size, once the source has provided it.
     public var total: Int64?
-
-    /// Creates a report from its parts.
-    public init(arrived: Int, total: Int64? = nil) {
-        self.arrived = arrived
-        self.total = total
-    }
 }

@@ -104,12 +104,6 @@ public struct IssuedCertificate: Sendable, Equatable, CustomStringConvertible {
     /// The private key in PEM (PKCS #8).
     public var privateKey: String
 
-    /// Creates a pair from its parts.
-    public init(certificate: String, privateKey: String) {
-        self.certificate = certificate
-        self.privateKey = privateKey
-    }
-
     /// Never contains the key.
     public var description: String { "<certificate and key>" }
 }

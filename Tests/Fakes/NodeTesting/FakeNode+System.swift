@@ -150,6 +150,9 @@ extension FakeNode {
         return [identifier]
     }
 
+    /// Does nothing, so that such a device is refused.
+    public func clearNoise(on device: FilePath) {}
+
     /// See ``NodeWriter/pinImage(_:in:)``; only the effect is recorded.
     public func pinImage(_ identifier: String, in runtime: String) async throws {
         try write("pinImage", "\(identifier) \(runtime)") {}

@@ -104,7 +104,4 @@ public actor FakeNode: NodeWriter {
     static func missing(_ path: FilePath) -> Failure {
         Failure(.permanent, code: "not-found", "cannot read \(path): no such file")
     }
-
-    /// Does nothing, so that such a device is refused.
-    public func clearNoise(on device: FilePath) {}
 }

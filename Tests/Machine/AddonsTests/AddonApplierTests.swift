@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-import Addons
 import Core
 import NodeTesting
 import Testing
+
+@testable import Addons
 
 @Suite struct AddonApplierTests {
     let cluster = FakeCluster()

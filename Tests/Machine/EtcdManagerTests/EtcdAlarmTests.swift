@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
-import EtcdManager
 import NodeOS
 import Testing
+
+@testable import EtcdManager
 
 /// What people are told about an alarm.
 @Suite struct EtcdAlarmTests {

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
-import EtcdManager
 import NodeOS
 import SystemPackage
 import Testing
+
+@testable import EtcdManager
 
 /// etcd as a child process, replaced by a script.
 @Suite(.timeLimit(.minutes(10))) struct EtcdChildTests {

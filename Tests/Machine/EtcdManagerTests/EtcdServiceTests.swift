@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
-import EtcdManager
 import NodeOS
 import NodeTesting
 import SystemPackage
 import Testing
+
+@testable import EtcdManager
 
 @Suite struct EtcdServiceTests {
     static let source: FilePath = "/etc/kubernetes/pki/etcd-main"

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
-import EtcdManager
 import NodeTesting
 import SystemPackage
 import Testing
+
+@testable import EtcdManager
 
 @Suite struct EtcdUnitTests {
     static func unit(version: String) -> EtcdUnit {

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
-import EtcdManager
 import FoundationEssentials
 import Glibc
 import HTTP
 import NodeOS
 import PKI
 import SystemPackage
+
+@testable import EtcdManager
 
 /// A cluster of real etcd processes with TLS, each with its own address and directory.
 ///

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
 import Glibc
-import HTTP
 import NodeOS
 import NodeTesting
 import Subprocess
 import SystemPackage
+
+@testable import HTTP
 
 private typealias Row = Fault<TestServer>
 

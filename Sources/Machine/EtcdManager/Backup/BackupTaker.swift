@@ -13,12 +13,6 @@ public struct BackupMember: Sendable, Equatable {
     public var name: String
     /// The URL at which clients reach it.
     public var endpoint: String
-
-    /// Creates a member.
-    public init(name: String, endpoint: String) {
-        self.name = name
-        self.endpoint = endpoint
-    }
 }
 
 /// Takes a backup: saves a snapshot, checks it, and uploads its chunks and record.

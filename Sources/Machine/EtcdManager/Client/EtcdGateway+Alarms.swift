@@ -8,12 +8,6 @@ public struct EtcdAlarm: Sendable, Equatable {
     /// `NOSPACE` or `CORRUPT`.
     public var kind: String
 
-    /// Creates an alarm.
-    public init(memberID: UInt64, kind: String) {
-        self.memberID = memberID
-        self.kind = kind
-    }
-
     /// Whether it was raised because a database has reached its quota.
     var isOfSpace: Bool { kind == "NOSPACE" }
 

@@ -68,16 +68,7 @@ public struct EtcdKeyValue: Sendable, Equatable {
     /// The revision that last changed the key.
     public var modRevision: Int64
     /// The ID of the key's lease; 0 if it has none.
-    public var lease: Int64
-
-    /// Creates a pair.
-    public init(key: [UInt8], value: [UInt8], createRevision: Int64, modRevision: Int64, lease: Int64 = 0) {
-        self.key = key
-        self.value = value
-        self.createRevision = createRevision
-        self.modRevision = modRevision
-        self.lease = lease
-    }
+    public var lease: Int64 = 0
 }
 
 /// The response to a range request.
@@ -90,12 +81,4 @@ public struct EtcdPage: Sendable, Equatable {
     public var count: Int64
     /// Whether there are more keys than the limit.
     public var hasMore: Bool
-
-    /// Creates a page.
-    public init(revision: Int64, pairs: [EtcdKeyValue], count: Int64, hasMore: Bool) {
-        self.revision = revision
-        self.pairs = pairs
-        self.count = count
-        self.hasMore = hasMore
-    }
 }

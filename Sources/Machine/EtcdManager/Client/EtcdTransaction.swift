@@ -39,10 +39,4 @@ public struct EtcdOutcome: Sendable, Equatable {
     public var isDone: Bool
     /// The revision afterwards.
     public var revision: Int64
-
-    /// Creates an outcome.
-    public init(isDone: Bool, revision: Int64) {
-        self.isDone = isDone
-        self.revision = revision
-    }
 }

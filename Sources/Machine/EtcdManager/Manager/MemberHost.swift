@@ -53,21 +53,6 @@ public struct EtcdStart: Sendable, Equatable {
     /// The release that was found to suit the data; a host that would now run another one throws instead.
     public var release: String?
 
-    /// Creates the start settings.
-    public init(
-        state: EtcdUnit.ClusterState,
-        token: String,
-        member: String,
-        peers: [String: String],
-        release: String? = nil
-    ) {
-        self.state = state
-        self.token = token
-        self.member = member
-        self.peers = peers
-        self.release = release
-    }
-
     /// Refuses to continue with a release other than the one that was checked.
     ///
     /// - Throws: ``Failure`` `etcd-declaration-changed` (transient).

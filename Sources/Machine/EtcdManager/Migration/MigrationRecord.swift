@@ -19,17 +19,9 @@ public struct MigrationState: Sendable, Equatable, Codable {
     /// The etcd cluster's ID.
     public var clusterID: UInt64
     /// The index of the last version 2 change that version 3 is known to include; 0 if none.
-    public var index: UInt64
+    public var index: UInt64 = 0
     /// The number of keys at that index.
-    public var keys: Int
-
-    /// Creates a state.
-    public init(phase: Phase, clusterID: UInt64, index: UInt64 = 0, keys: Int = 0) {
-        self.phase = phase
-        self.clusterID = clusterID
-        self.index = index
-        self.keys = keys
-    }
+    public var keys = 0
 }
 
 /// Stores one migration's state durably.

@@ -15,12 +15,6 @@ struct Accounts: Sendable {
     /// Lets only one task at a time change the account files.
     private let turnstile = SerialGate()
 
-    init(files: FileTree, runner: any CommandRunner, names: NameService) {
-        self.files = files
-        self.runner = runner
-        self.names = names
-    }
-
     /// A user from any source.
     func user(named name: String) async throws -> UserEntry? {
         if let user = try table().user(named: name) { return user }

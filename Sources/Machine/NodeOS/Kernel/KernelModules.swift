@@ -9,8 +9,6 @@ struct KernelModules: Sendable {
     let runner: any CommandRunner
     private let files = FileTree(root: "/")
 
-    init(runner: any CommandRunner) { self.runner = runner }
-
     /// Whether a module is loaded or built in; also accepts an alias (modprobe(8)).
     func has(_ name: String) async throws -> Bool {
         if try isThere(name) { return true }

@@ -17,13 +17,6 @@ public struct BackupPolicy: Codable, Sendable, Equatable {
     /// The age in seconds from which the last proven backup is too old.
     package var longestUnproven: Double { 2 * proofInterval }
 
-    /// Creates a policy.
-    public init(interval: Double, proofInterval: Double, retention: Retention) {
-        self.interval = interval
-        self.proofInterval = proofInterval
-        self.retention = retention
-    }
-
     /// Whether the newest backup is old enough for another one; backups dated in the future do not count.
     package func isBackupDue(_ backups: [StoredBackup], now: Date) -> Bool {
         let newest = backups.map(\.name.taken).filter { $0 <= now }.max()

@@ -8,21 +8,13 @@
 /// - Shape: JSON, `etcd/<name>/backup-request.json`.
 public struct BackupRequest: Codable, Sendable, Equatable {
     /// The number of the last request.
-    public var asked: Int
+    public var asked = 0
     /// The number of the last answered request.
-    public var answered: Int
+    public var answered = 0
     /// The last backup that answered a request.
     public var backup: BackupName?
     /// Why the last attempt failed; `nil` if it succeeded.
     public var trouble: String?
-
-    /// Creates a request.
-    public init(asked: Int = 0, answered: Int = 0, backup: BackupName? = nil, trouble: String? = nil) {
-        self.asked = asked
-        self.answered = answered
-        self.backup = backup
-        self.trouble = trouble
-    }
 
     /// Whether a request is still unanswered.
     public var isOpen: Bool { answered < asked }

@@ -18,14 +18,6 @@ public struct LeaderLease: Codable, Sendable, Equatable {
 
     /// How long a lease is respected without a renewal.
     public static let length: Duration = .seconds(25)
-
-    /// Creates a lease.
-    public init(holder: String, token: Int, renewals: Int, generation: Int? = nil) {
-        self.holder = holder
-        self.token = token
-        self.renewals = renewals
-        self.generation = generation
-    }
 }
 
 /// One machine's part in holding the lease.

@@ -14,12 +14,6 @@ public struct VolumeClaims: Codable, Sendable, Equatable {
         public var machine: String
         /// The number of the claim within the etcd cluster; later claims have higher ones.
         public var epoch: Int
-
-        /// Creates a holder.
-        public init(machine: String, epoch: Int) {
-            self.machine = machine
-            self.epoch = epoch
-        }
     }
 
     /// How many claims have been made.

@@ -38,27 +38,6 @@ public struct GenerationManifest: Codable, Sendable, Equatable {
 
     /// Whether a release with a keyring has published it; those note when each object was written.
     package var isFromKeyring: Bool { expires != nil || isUnlimited == true }
-
-    /// Creates a manifest from its parts.
-    public init(
-        cluster: String,
-        generation: Int,
-        parent: String?,
-        created: String,
-        author: String,
-        message: String,
-        trust: [TrustedKey],
-        objects: [String: String]
-    ) {
-        self.cluster = cluster
-        self.generation = generation
-        self.parent = parent
-        self.created = created
-        self.author = author
-        self.message = message
-        self.trust = trust
-        self.objects = objects
-    }
 }
 
 /// The generation a machine followed last, so that it never goes back.

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import EtcdManager
 import FoundationEssentials
 import Glibc
 import NodeOS
@@ -7,6 +6,8 @@ import NodeTesting
 import StateStore
 import SystemPackage
 import Testing
+
+@testable import EtcdManager
 
 /// Machines with one agent each, a store in memory, and a client that keeps writing.
 struct StormScene: Sendable {

@@ -48,10 +48,4 @@ public struct KVHash: Codable, Sendable, Equatable {
     public var hash: UInt32
     /// The revision up to which the data was compacted; -1 if it never was.
     public var compactRevision: Int64
-
-    /// Creates a checksum.
-    public init(hash: UInt32, compactRevision: Int64) {
-        self.hash = hash
-        self.compactRevision = compactRevision
-    }
 }
