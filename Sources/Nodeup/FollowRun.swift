@@ -92,11 +92,7 @@ struct FollowRun: Sendable {
     /// Without this note, the time of a generation's publication decides whether it is older than an outage.
     private func noteLook(finding found: String) async {
         let look = Look(found: found, time: now(), timeBefore: await Self.lastLook(before: found, on: node))
-        try? await node.write(
-            [UInt8](JSONEncoder().encode(look)),
-            to: Self.lastLook,
-            attributes: FileAttributes(mode: 0o600)
-        )
+        try? await node.write(note: look, to: Self.lastLook)
     }
 
     /// Withdraws the verdict of a monitor that no longer runs.

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import EtcdManager
 import FoundationEssentials
 import Logging
@@ -47,7 +48,7 @@ struct ReportedRun: Sendable {
         )
         return try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask { await publisher.run() }
-            let outcome = await Self.outcome { try await once ? pipeline.runOnce() : pipeline.run() }
+            let outcome = await Result(awaiting: { try await once ? pipeline.runOnce() : pipeline.run() })
             await reporter.stopping()
             // Writes the last status first, unless a signal ended everything.
             publisher.finish()
@@ -63,15 +64,6 @@ struct ReportedRun: Sendable {
         } catch {
             log.warning("cannot subscribe to device events, polling for volumes every few seconds instead: \(error)")
             return AsyncStream { $0.finish() }
-        }
-    }
-
-    private static func outcome(_ body: () async throws -> Pipeline.Ending) async -> Result<Pipeline.Ending, any Error>
-    {
-        do {
-            return .success(try await body())
-        } catch {
-            return .failure(error)
         }
     }
 }

@@ -76,11 +76,9 @@ package struct AddonInventory: Codable, Sendable, Equatable {
     }
 
     private func configMap(replacing stored: JSONValue?) throws -> JSONValue {
-        let encoder = JSONEncoder()
-        encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
         var metadata: JSONValue = ["name": .string(Self.reference.name), "namespace": "kube-system"]
         metadata["resourceVersion"] = stored?["metadata"]?["resourceVersion"]
-        let text = String(decoding: try encoder.encode(self), as: UTF8.self)
+        let text = String(decoding: try JSONEncoder.sorted().encode(self), as: UTF8.self)
         return ["apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": [Self.file: .string(text)]]
     }
 }

@@ -37,7 +37,7 @@ extension FileTree {
     }
 
     private func refuseMounts(below path: FilePath) throws(Failure) {
-        let directory = try canonicalPath(of: path)
+        let directory = try canonicalPath(of: path, followingLast: false)
         let table = try MountTable.live()
         for mount in table.entries where mount.path.isWithin(directory) {
             throw Failure(
@@ -47,15 +47,6 @@ extension FileTree {
                 hint: "unmount \(mount.path) first"
             )
         }
-    }
-
-    private func canonicalPath(of path: FilePath) throws(Failure) -> FilePath {
-        let place = try locate(path)
-        let descriptor = try place.open(LinuxFlags.pathOnly | O_NOFOLLOW, "cannot open")
-        guard let target = readLink(AT_FDCWD, "/proc/self/fd/\(descriptor.raw)") else {
-            throw .system(errno, "cannot resolve", path)
-        }
-        return FilePath(target)
     }
 
     private func removeDirectory(

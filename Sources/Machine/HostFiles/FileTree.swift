@@ -58,8 +58,11 @@ package struct FileTree: FileSystemReader {
 
     /// The path by which other programs on this machine reach it, with all links resolved.
     package func hostPath(of path: FilePath) throws(Failure) -> FilePath {
-        if isMachine { return path }
-        let place = try locate(path, followingLast: true)
+        isMachine ? path : try canonicalPath(of: path, followingLast: true)
+    }
+
+    func canonicalPath(of path: FilePath, followingLast: Bool) throws(Failure) -> FilePath {
+        let place = try locate(path, followingLast: followingLast)
         let descriptor = try place.open(LinuxFlags.pathOnly | O_NOFOLLOW, "cannot open")
         guard let target = readLink(AT_FDCWD, "/proc/self/fd/\(descriptor.raw)") else {
             throw .system(errno, "cannot resolve", path)

@@ -65,7 +65,7 @@ public struct Claims: Sendable, Equatable {
         self.aliases = aliases
     }
 
-    var ownedPaths: [FilePath] {
+    package var ownedPaths: [FilePath] {
         owns.compactMap { claim in
             switch claim {
             case .path(let path), .part(let path, _): path

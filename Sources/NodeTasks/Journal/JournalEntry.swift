@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import Convergence
+import Core
 import FoundationEssentials
 
 /// One line of a run's journal, encoded as JSON.
@@ -19,8 +20,7 @@ enum JournalEntry: Codable, Equatable {
 
     /// The entry as JSON, with a newline.
     func encoded() throws -> [UInt8] {
-        let encoder = JSONEncoder()
-        encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
+        let encoder = JSONEncoder.sorted()
         encoder.dateEncodingStrategy = .iso8601
         return [UInt8](try encoder.encode(self)) + [UInt8(ascii: "\n")]
     }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import Convergence
+import Core
 import FoundationEssentials
 import NodeProtocols
 import SystemPackage
@@ -20,9 +21,7 @@ enum Removal {
         {
             return #"{"\#(type(of: task).kind)":{"\#(field)":"\#(value)"}}"#
         }
-        let encoder = JSONEncoder()
-        encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
-        guard let data = try? encoder.encode([type(of: task).kind: naming]) else { return nil }
+        guard let data = try? JSONEncoder.sorted().encode([type(of: task).kind: naming]) else { return nil }
         return String(decoding: data, as: UTF8.self)
     }
 

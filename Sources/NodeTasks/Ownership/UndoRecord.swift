@@ -128,9 +128,11 @@ package struct UndoRecord: Codable, Equatable {
     }
 
     private func write(on node: any NodeWriter) async throws {
-        let encoder = JSONEncoder()
-        encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
         try await node.makeParent(of: Self.path)
-        try await node.write([UInt8](encoder.encode(self)), to: Self.path, attributes: FileAttributes(mode: 0o600))
+        try await node.write(
+            [UInt8](JSONEncoder.sorted(pretty: true).encode(self)),
+            to: Self.path,
+            attributes: FileAttributes(mode: 0o600)
+        )
     }
 }

@@ -152,10 +152,8 @@ public struct ImageTask: DeclaredTask {
                 )
             }
             for identifier in identifiers where isPinned { try await node.pinImage(identifier, in: runtime) }
-            let encoder = JSONEncoder()
-            encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
             let record = Note(runtime: runtime, identifiers: identifiers.sorted(), pinned: isPinned ? true : nil)
-            let data = try encoder.encode(record)
+            let data = try JSONEncoder.sorted().encode(record)
             try await node.writeOwn(String(decoding: data, as: UTF8.self) + "\n", to: note)
         case .remove(let identifiers):
             let present = try await node.images(in: runtime)

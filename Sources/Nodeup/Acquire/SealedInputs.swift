@@ -50,9 +50,7 @@ struct SealedInputs {
 
     /// Seals inputs, readable only by root, unless they are already sealed.
     func write(_ inputs: NodeInputs) async throws {
-        let encoder = JSONEncoder()
-        encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
-        let bytes = try [UInt8](encoder.encode(inputs))
+        let bytes = try [UInt8](JSONEncoder.sorted().encode(inputs))
         if try await node.readIfPresent(NodeInputs.path) == bytes { return }
         try await node.makeDirectory(NodeInputs.path.removingLastComponent(), attributes: FileAttributes(mode: 0o700))
         try await node.write(bytes, to: NodeInputs.path, attributes: FileAttributes(mode: 0o600, uid: 0, gid: 0))

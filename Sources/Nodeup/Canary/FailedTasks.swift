@@ -22,11 +22,7 @@ enum FailedTasks {
         if names.isEmpty {
             try? await node.remove(path)
         } else {
-            try? await node.write(
-                [UInt8](JSONEncoder().encode(names)),
-                to: path,
-                attributes: FileAttributes(mode: 0o600)
-            )
+            try? await node.write(note: names, to: path)
         }
     }
 }

@@ -84,11 +84,7 @@ struct Fallback: Codable, Sendable {
     }
 
     func write(on node: any NodeWriter) async throws {
-        try await node.write(
-            [UInt8](JSONEncoder().encode(self)),
-            to: Self.path,
-            attributes: FileAttributes(mode: 0o600)
-        )
+        try await node.write(note: self, to: Self.path)
     }
 
     /// The same inputs with these settings.

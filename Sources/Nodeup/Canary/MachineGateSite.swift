@@ -25,11 +25,7 @@ struct MachineGateSite: GateSite {
     func note() async -> GateNote { await Self.note(on: node) }
 
     func keep(_ note: GateNote) async throws {
-        try await node.write(
-            [UInt8](JSONEncoder().encode(note)),
-            to: Self.path,
-            attributes: FileAttributes(mode: 0o600)
-        )
+        try await node.write(note: note, to: Self.path)
     }
 
     func localServer() async -> GateObservation.LocalServer {

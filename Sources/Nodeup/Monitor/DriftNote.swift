@@ -22,6 +22,6 @@ struct DriftNote: Codable, Sendable {
     static func write(_ report: DriftReport, on node: any NodeWriter) async {
         let status = await StatusReporter.newest(on: node)
         let note = Self(tasks: report.differenceCount, lastRun: status?.started)
-        try? await node.write([UInt8](JSONEncoder().encode(note)), to: path, attributes: FileAttributes(mode: 0o600))
+        try? await node.write(note: note, to: path)
     }
 }

@@ -17,7 +17,7 @@ enum FollowNote {
     static func keep(_ failure: AgentFailure?, on node: any NodeWriter) async {
         guard await read(on: node) != failure else { return }
         if let failure {
-            try? await node.write([UInt8](JSONEncoder().encode(failure)), to: path, attributes: .init(mode: 0o600))
+            try? await node.write(note: failure, to: path)
         } else {
             try? await node.remove(path)
         }

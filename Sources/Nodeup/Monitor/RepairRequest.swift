@@ -22,11 +22,7 @@ struct RepairRequest: Codable, Sendable {
     /// Returns once it has been carried out.
     func send(on node: any NodeWriter) async throws {
         try await node.makeDirectory(Self.path.removingLastComponent(), attributes: FileAttributes(mode: 0o755))
-        try await node.write(
-            [UInt8](JSONEncoder().encode(self)),
-            to: Self.path,
-            attributes: FileAttributes(mode: 0o600)
-        )
+        try await node.write(note: self, to: Self.path)
         try await node.changeUnit(NodeupService.repair, .start)
     }
 

@@ -88,11 +88,7 @@ struct Preflight: Sendable {
 
     /// Without the note, the next run asks again.
     private func remember(_ answers: [String: String]) async {
-        try? await node.write(
-            [UInt8](JSONEncoder().encode(answers)),
-            to: Self.memory,
-            attributes: FileAttributes(mode: 0o600)
-        )
+        try? await node.write(note: answers, to: Self.memory)
     }
 
     private func failure(for refusals: [String: String], of inputs: NodeInputs) -> Failure {

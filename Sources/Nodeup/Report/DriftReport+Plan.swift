@@ -35,9 +35,7 @@ extension DriftReport {
             difference.failure = difference.failure.map { AgentFailure(code: $0.code, message: "") }
             return difference
         }
-        let encoder = JSONEncoder()
-        encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
-        return try encoder.encode(sorted).sha256
+        return try JSONEncoder.sorted().encode(sorted).sha256
     }
 }
 

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import NodeAPI
 import NodeOS
 import StateStore
@@ -55,7 +56,7 @@ struct StatusPublisher: Sendable {
             group.addTask { await write(in: turns) }
             // However the run ends, its last report is worth the wait.
             defer { group.cancelAll() }
-            let outcome = await Self.outcome(run)
+            let outcome = await Result(awaiting: run)
             mailbox.finish()
             turn.finish()
             group.addTask {
@@ -84,14 +85,6 @@ struct StatusPublisher: Sendable {
             await turns.next()
         }
         return isWritten
-    }
-
-    private static func outcome<Value>(_ run: () async throws -> Value) async -> Result<Value, any Error> {
-        do {
-            return .success(try await run())
-        } catch {
-            return .failure(error)
-        }
     }
 }
 

@@ -191,12 +191,10 @@ struct AddonSource: Sendable {
     }
 
     private func writeCache(_ set: Set) async throws {
-        let encoder = JSONEncoder()
-        encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
         let node = nodeState.node
         try await node.makeDirectory(Self.cache.removingLastComponent(), attributes: FileAttributes(mode: 0o700))
         try await node.write(
-            try [UInt8](encoder.encode(set)),
+            try [UInt8](JSONEncoder.sorted().encode(set)),
             to: Self.cache,
             attributes: FileAttributes(mode: 0o600, uid: 0, gid: 0)
         )

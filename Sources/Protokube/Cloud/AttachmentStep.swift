@@ -43,10 +43,9 @@ struct AttachmentStep: Step {
 
             volumes.append(try await attach(own[0]))
         }
-        let encoder = JSONEncoder()
-        encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
         let (bytes, path) = (
-            [UInt8](try encoder.encode(VolumeAnnouncement(volumes: volumes))), FilePath(VolumeAnnouncement.path)
+            [UInt8](try JSONEncoder.sorted(pretty: true).encode(VolumeAnnouncement(volumes: volumes))),
+            FilePath(VolumeAnnouncement.path)
         )
         guard (try? await node.read(path)) != bytes else { return }
         try await node.write(bytes, to: path, attributes: FileAttributes(mode: 0o644))

@@ -57,7 +57,7 @@ struct NodeMarking {
         guard !labels.isEmpty || changesTaints || noted?.labels != after.labels || noted?.taints != after.taints else {
             return nil
         }
-        let text = String(decoding: try JSONEncoder.sorted.encode(after), as: UTF8.self)
+        let text = String(decoding: try JSONEncoder.sorted().encode(after), as: UTF8.self)
         var patch: JSONValue = [
             "metadata": ["annotations": [Self.annotation: .string(text)], "labels": .object(labels)]
         ]
@@ -88,13 +88,4 @@ struct NodeMarking {
     }
 
     private static func text(_ taint: JSONValue) -> String { "\(name(taint))=\(taint["value"]?.string ?? "")" }
-}
-
-extension JSONEncoder {
-    /// Encodes equal values to equal text.
-    fileprivate static var sorted: JSONEncoder {
-        let encoder = JSONEncoder()
-        encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
-        return encoder
-    }
 }

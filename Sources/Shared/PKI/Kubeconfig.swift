@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import FoundationEssentials
 
 /// The address of a Kubernetes API server and the credentials to use it.
@@ -53,9 +54,7 @@ public struct Kubeconfig: Codable, Sendable, Equatable, CustomStringConvertible 
 
     /// The file's content: JSON with sorted keys, so that equal values give equal text.
     public func text() throws -> String {
-        let encoder = JSONEncoder()
-        encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
-        return String(decoding: try encoder.encode(File(self)), as: UTF8.self) + "\n"
+        String(decoding: try JSONEncoder.sorted(pretty: true).encode(File(self)), as: UTF8.self) + "\n"
     }
 
     /// Never contains the credentials.

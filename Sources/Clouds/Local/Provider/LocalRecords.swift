@@ -74,9 +74,7 @@ struct LocalLayout: Sendable, Equatable {
 /// Encodes records as JSON with sorted keys, so that equal records give equal bytes.
 enum LocalJSON {
     static func encode(_ value: some Encodable) throws -> [UInt8] {
-        let encoder = JSONEncoder()
-        encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
-        return try [UInt8](encoder.encode(value)) + [0x0A]
+        try [UInt8](JSONEncoder.sorted(pretty: true).encode(value)) + [0x0A]
     }
 
     /// - Throws: ``Failure`` `local-record-damaged`.

@@ -33,12 +33,5 @@ struct StartupFiles {
 
 extension NodeTask {
     /// The files that the task manages.
-    package var ownedPaths: [FilePath] {
-        claims.owns.compactMap { claim in
-            switch claim {
-            case .path(let path), .part(let path, _): path
-            case .name: nil
-            }
-        }
-    }
+    package var ownedPaths: [FilePath] { claims.ownedPaths }
 }

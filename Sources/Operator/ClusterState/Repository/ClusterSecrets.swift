@@ -203,9 +203,7 @@ package struct ClusterSecrets {
     }
 
     package static func encoded(_ value: some Encodable) throws -> [UInt8] {
-        let encoder = JSONEncoder()
-        encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
-        return try [UInt8](encoder.encode(value))
+        try [UInt8](JSONEncoder.sorted(pretty: true).encode(value))
     }
 }
 

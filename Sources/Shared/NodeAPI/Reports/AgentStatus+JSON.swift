@@ -28,12 +28,11 @@ extension AgentStatus {
 
     /// The report as it is stored, with times in ISO 8601 and UTC, to the millisecond.
     public func encoded() throws -> [UInt8] {
-        let encoder = JSONEncoder()
+        let encoder = JSONEncoder.sorted()
         encoder.dateEncodingStrategy = .custom { time, encoder in
             var container = encoder.singleValueContainer()
             try container.encode(Self.timeStyle.format(time))
         }
-        encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
         return try [UInt8](encoder.encode(self))
     }
 

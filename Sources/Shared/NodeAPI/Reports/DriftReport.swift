@@ -106,9 +106,8 @@ extension DriftReport {
     ///
     /// - Throws: `EncodingError`, which is not expected for any report.
     public func encoded() throws -> [UInt8] {
-        let encoder = JSONEncoder()
+        let encoder = JSONEncoder.sorted()
         encoder.dateEncodingStrategy = .iso8601
-        encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
         var short = self
         short.differences = []
         // Includes the longer of the two values of `truncated`.

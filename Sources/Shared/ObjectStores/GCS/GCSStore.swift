@@ -105,7 +105,7 @@ public struct GCSStore: StateStore {
                     let found = try await read(key)
                     // A lost response to an earlier attempt: this write has succeeded.
                     if mayHaveHappened, let found, found.bytes == bytes { return .done(found.version) }
-                    throw Self.conflict(key, condition, found: found?.version)
+                    throw condition.conflict(at: key, found: found?.version)
                 default: return nil
                 }
             }
@@ -116,7 +116,7 @@ public struct GCSStore: StateStore {
     public func remove(_ key: StoreKey, when condition: WriteCondition) async throws {
         if condition == .absent {
             guard let found = try await read(key) else { return }
-            throw Self.conflict(key, condition, found: found.version)
+            throw condition.conflict(at: key, found: found.version)
         }
         let address = location.object(key) + (try Self.query(condition).map { "?\($0)" } ?? "")
         try await retries.run { _ in
@@ -124,7 +124,7 @@ public struct GCSStore: StateStore {
                 switch response.status {
                 case 200..<300: return .done(())
                 case 404: return try await isBucketThere(after: response) ? .done(()) : nil
-                case 412: throw Self.conflict(key, condition, found: try await read(key)?.version)
+                case 412: throw condition.conflict(at: key, found: try await read(key)?.version)
                 default: return nil
                 }
             }
@@ -226,11 +226,6 @@ public struct GCSStore: StateStore {
         case .absent: "ifGenerationMatch=0"
         case .version(let version): "ifGenerationMatch=\(PercentEncoding.encode(version.text))"
         }
-    }
-
-    private static func conflict(_ key: StoreKey, _ condition: WriteCondition, found: ObjectVersion?) -> StoreError {
-        let expected: String = if case .version(let version) = condition { version.text } else { "nothing" }
-        return .conflict(key: key.description, expected: expected, found: found?.text ?? "nothing")
     }
 
     private func refusal(_ code: String, _ reason: String, _ hint: String) -> StoreError {
