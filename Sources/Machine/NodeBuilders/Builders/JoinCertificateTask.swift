@@ -2,7 +2,7 @@
 import Convergence
 import Core
 import FoundationEssentials
-package import NodeProtocols
+import NodeProtocols
 import NodeTasks
 import PKI
 package import SystemPackage

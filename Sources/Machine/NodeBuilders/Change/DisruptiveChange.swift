@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-public import Core
+package import Core
 public import NodeAPI
 
 /// A change that a machine does not make by itself, because its running pods would not survive it.
