@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import Core
-import EtcdManager
 import EtcdRecords
 import NodeTesting
 import StateStore
 import SystemPackage
 import Testing
 
+@testable import EtcdManager
 @testable import Protokube
 
 /// A member keeps the settings that have worked, and goes back to them.
@@ -21,6 +21,9 @@ import Testing
         }
         func ensureRunning(_ start: EtcdStart) { running.value = settings }
         func stop() { running.value = nil }
+
+        func checkStart() {}
+        func checkInstalled() {}
     }
 
     /// A member whose settings are a number, and which exits with the fatal ones.

@@ -15,6 +15,9 @@ struct MemberTurnTests {
         func process() -> MemberObservation.Process { .running(isCurrent: false) }
         func ensureRunning(_ start: EtcdStart) {}
         func stop() {}
+
+        func checkStart() {}
+        func checkInstalled() {}
     }
 
     private let api = FakeTurnAPI.controlPlanes()
@@ -26,7 +29,7 @@ struct MemberTurnTests {
             turn: api.turn,
             identity: machine,
             address: machine,
-            now: Stopwatch(clock).elapsed
+            now: clock.stopwatch()
         )
     }
 

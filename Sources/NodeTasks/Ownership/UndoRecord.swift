@@ -29,8 +29,7 @@ package struct UndoRecord: Codable, Equatable {
 
     /// The machine's record; empty if it has none.
     package static func read(on node: any NodeReader) async throws -> Self {
-        guard try await node.status(of: path) != nil else { return Self() }
-        let bytes = try await node.read(path)
+        guard let bytes = try await node.readIfPresent(path) else { return Self() }
         try StoredFormat.check(bytes, of: path)
         guard let record = try? JSONDecoder().decode(Self.self, from: Data(bytes)) else {
             throw Failure(
@@ -129,9 +128,11 @@ package struct UndoRecord: Codable, Equatable {
     }
 
     private func write(on node: any NodeWriter) async throws {
-        let encoder = JSONEncoder()
-        encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
         try await node.makeParent(of: Self.path)
-        try await node.write([UInt8](encoder.encode(self)), to: Self.path, attributes: FileAttributes(mode: 0o600))
+        try await node.write(
+            [UInt8](JSONEncoder.sorted(pretty: true).encode(self)),
+            to: Self.path,
+            attributes: FileAttributes(mode: 0o600)
+        )
     }
 }

@@ -109,7 +109,7 @@ public struct ImageTask: DeclaredTask {
 
     /// Reads the current state.
     public func find(on node: any NodeReader) async throws -> Found? {
-        guard let text = try await node.text(of: note),
+        guard let text = try await node.text(behind: note),
             let note = try? JSONDecoder().decode(Note.self, from: Data(text.utf8)),
             note.runtime == runtime, !note.identifiers.isEmpty
         else { return nil }
@@ -152,10 +152,8 @@ public struct ImageTask: DeclaredTask {
                 )
             }
             for identifier in identifiers where isPinned { try await node.pinImage(identifier, in: runtime) }
-            let encoder = JSONEncoder()
-            encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
             let record = Note(runtime: runtime, identifiers: identifiers.sorted(), pinned: isPinned ? true : nil)
-            let data = try encoder.encode(record)
+            let data = try JSONEncoder.sorted().encode(record)
             try await node.writeOwn(String(decoding: data, as: UTF8.self) + "\n", to: note)
         case .remove(let identifiers):
             let present = try await node.images(in: runtime)

@@ -47,9 +47,6 @@ public struct EtcdRange: Sendable, Equatable {
         return EtcdRange(key: prefix, end: end(ofPrefix: prefix))
     }
 
-    /// The keys with a prefix; all keys if it is empty.
-    public static func prefix(_ prefix: String) -> EtcdRange { .prefix(Array(prefix.utf8)) }
-
     /// The first key after all with this prefix; `[0]`, meaning no end, if there is none.
     private static func end(ofPrefix prefix: [UInt8]) -> [UInt8] {
         var end = prefix
@@ -71,16 +68,7 @@ public struct EtcdKeyValue: Sendable, Equatable {
     /// The revision that last changed the key.
     public var modRevision: Int64
     /// The ID of the key's lease; 0 if it has none.
-    public var lease: Int64
-
-    /// Creates a pair.
-    public init(key: [UInt8], value: [UInt8], createRevision: Int64, modRevision: Int64, lease: Int64 = 0) {
-        self.key = key
-        self.value = value
-        self.createRevision = createRevision
-        self.modRevision = modRevision
-        self.lease = lease
-    }
+    public var lease: Int64 = 0
 }
 
 /// The response to a range request.
@@ -93,12 +81,4 @@ public struct EtcdPage: Sendable, Equatable {
     public var count: Int64
     /// Whether there are more keys than the limit.
     public var hasMore: Bool
-
-    /// Creates a page.
-    public init(revision: Int64, pairs: [EtcdKeyValue], count: Int64, hasMore: Bool) {
-        self.revision = revision
-        self.pairs = pairs
-        self.count = count
-        self.hasMore = hasMore
-    }
 }

@@ -2,7 +2,7 @@
 import Convergence
 import Core
 import FoundationEssentials
-package import NodeProtocols
+import NodeProtocols
 import NodeTasks
 import PKI
 package import SystemPackage
@@ -43,12 +43,5 @@ package struct JoinCertificateTask: NodeTask {
 
     private static func start(of pem: String) -> Date {
         (try? CertificateInspector.inspect(pem: pem))?.notBefore ?? .distantPast
-    }
-}
-
-extension NodeReader {
-    /// The text of a file; `nil` if there is none.
-    package func text(at path: FilePath) async throws -> String? {
-        try await status(of: path) == nil ? nil : String(decoding: try await read(path), as: UTF8.self)
     }
 }

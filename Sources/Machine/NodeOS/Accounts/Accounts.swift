@@ -15,12 +15,6 @@ struct Accounts: Sendable {
     /// Lets only one task at a time change the account files.
     private let turnstile = SerialGate()
 
-    init(files: FileTree, runner: any CommandRunner, names: NameService) {
-        self.files = files
-        self.runner = runner
-        self.names = names
-    }
-
     /// A user from any source.
     func user(named name: String) async throws -> UserEntry? {
         if let user = try table().user(named: name) { return user }
@@ -170,7 +164,7 @@ struct Accounts: Sendable {
     }
 
     private func file(_ path: FilePath) throws(Failure) -> AccountFile? {
-        try files.status(of: path) == nil ? nil : AccountFile(files.read(path))
+        try files.readIfPresent(path).map { AccountFile($0) }
     }
 
     /// Changes the account files below another root.

@@ -9,8 +9,6 @@ struct KernelModules: Sendable {
     let runner: any CommandRunner
     private let files = FileTree(root: "/")
 
-    init(runner: any CommandRunner) { self.runner = runner }
-
     /// Whether a module is loaded or built in; also accepts an alias (modprobe(8)).
     func has(_ name: String) async throws -> Bool {
         if try isThere(name) { return true }
@@ -93,7 +91,7 @@ struct KernelModules: Sendable {
     private static func underscored(_ name: String) -> String { String(name.map { $0 == "-" ? "_" : $0 }) }
 
     private func text(_ path: FilePath) throws(Failure) -> String {
-        guard try files.status(of: path) != nil else { return "" }
-        return ByteString(bytes: try files.read(path)).legible
+        guard let bytes = try files.readIfPresent(path) else { return "" }
+        return ByteString(bytes: bytes).legible
     }
 }
