@@ -8,21 +8,21 @@ import Testing
 @testable import KopsLite
 @testable import NodeAPI
 
-/// The table of descriptions against the schema and the true defaults; ``FieldReferenceTests`` finds the rows that it lacks.
+/// The fields' sentences and defaults against their kinds and the true defaults; ``FieldReferenceTests`` finds those that lack.
 struct FieldDescriptionTests {
     private static func all(below parent: SpecField) -> [SpecField] {
         parent.children.flatMap { child -> [SpecField] in [child] + all(below: child) }
     }
 
-    @Test("each row is one sentence about one field of the schema") func rows() {
-        let keys = Set(SpecField.objects.flatMap { Self.all(below: $0) }.map { $0.key })
-        #expect(FieldDescriptions.rows.count == FieldDescriptions.all.count, "a field has two rows")
-        for (key, description) in FieldDescriptions.rows {
-            let sentence = description.sentence
-            #expect(keys.contains(key), "\(key) is no field")
+    @Test("each row belongs to an object, and has at most one sentence") func rows() {
+        let fields = SpecField.objects.flatMap { Self.all(below: $0) }
+        let declared = SpecField.types.flatMap { type, fields in fields.keys.map { "\(type).\($0)" } }
+        #expect(Set(declared).subtracting(fields.map(\.key)) == [])
+        for field in fields {
+            guard let sentence = field.description?.sentence else { continue }
             #expect(
                 sentence.first?.isUppercase == true && sentence.hasSuffix(".") && !sentence.contains(". "),
-                "\(key)"
+                "\(field.key)"
             )
         }
     }

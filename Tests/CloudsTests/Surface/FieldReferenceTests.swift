@@ -9,7 +9,7 @@ import Testing
 @testable import KopsLite
 @testable import NodeAPI
 
-/// Writes `docs/reference/fields.md` from the table of descriptions, and from what each cloud makes of every field.
+/// Writes `docs/reference/fields.md` from the tables of fields, and from what each cloud makes of every field.
 struct FieldReferenceTests {
     private static let components: [String: Component] = [
         "kubelet": .kubelet, "masterKubelet": .kubelet, "kubeProxy": .proxy, "kubeAPIServer": .apiServer,
@@ -62,7 +62,7 @@ struct FieldReferenceTests {
         let described = Set(findings.filter { $0.field.description != nil }.map { $0.field.key })
         let lacking: [String] = supported.subtracting(described).sorted()
         let needless: [String] = described.subtracting(supported).sorted()
-        #expect(lacking == [], "describe these in Schema/Descriptions")
+        #expect(lacking == [], "give these a sentence in Schema/Fields")
         #expect(needless == [], "these have a sentence, and take effect nowhere")
     }
 

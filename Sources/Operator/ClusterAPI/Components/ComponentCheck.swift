@@ -35,11 +35,11 @@ struct ComponentCheck {
         }
         let keys = options.fields["extraConfig"]?.encoded.object?.keys.sorted() ?? []
         return idle
-            + keys.filter { !KubeletKeys.all.contains($0) }.map { key in
+            + keys.filter { !KubeletFields.keys.contains($0) }.map { key in
                 SpecProblem(
                     section.key("extraConfig").key(key),
                     "is not a known key of kubelet's configuration, which ignores such keys",
-                    remedy: Spelling.nearest(to: key, in: KubeletKeys.all).map { "did you mean \($0)?" }
+                    remedy: Spelling.nearest(to: key, in: KubeletFields.keys).map { "did you mean \($0)?" }
                 )
             }
     }

@@ -6,73 +6,42 @@ import Core
 /// - Source: the command-line references of Kubernetes 1.20 to 1.36.
 extension FlagRule {
     static let ofTexts: [String: FlagRule] = [
-        "authorizationMode": one(of: "AlwaysAllow", "Webhook"), "cpuManagerPolicy": one(of: "none", "static"),
-        "topologyManagerPolicy": one(of: "none", "best-effort", "restricted", "single-numa-node"),
-        "kubeAPIServer.authorizationMode": FlagRule("a list of Node, RBAC, Webhook and ABAC") { text in
+        "image": image, "issuer": issuer, "labelValue": labelValue, "taint": taint,
+        "path": path(), "logPath": path(or: "-"),
+        "plugin": name(like: "NodeRestriction"), "gate": name(like: "GracefulNodeShutdown"),
+        "resource": one(among: ["cpu", "memory", "ephemeral-storage", "pid"]),
+        "labelKey": FlagRule("the key of a label") { isLabel(key: $0, value: "") },
+        "api": FlagRule("an API such as batch/v1 or api/all") { consists($0, of: "-./") },
+        "authorizers": FlagRule("a list of Node, RBAC, Webhook and ABAC") { text in
             text.split(separator: ",").allSatisfy { ["Node", "RBAC", "Webhook", "ABAC"].contains($0) }
         },
-        "logFormat": one(of: "text", "json"), "hairpinMode": one(of: "promiscuous-bridge", "hairpin-veth", "none"),
-        "memorySwapBehavior": one(of: "NoSwap", "LimitedSwap", "UnlimitedSwap"), "taints": taint,
-        "podManifestPath": one(of: "/etc/kubernetes/manifests"), "podInfraContainerImage": image,
-        "admissionControlConfigFile": path(), "authenticationConfigFile": path(), "oidcCAFile": path(),
-        "authenticationTokenWebhookConfigFile": path(), "authorizationWebhookConfigFile": path(),
-        "tokenAuthFile": path(),
-        "serviceAccountKeyFile": path(), "authenticationKubeconfig": path(), "authorizationKubeconfig": path(),
-        "kubeControllerManager.tlsCertFile": path(), "kubeControllerManager.tlsPrivateKeyFile": path(),
-        "kubeScheduler.tlsCertFile": path(), "kubeScheduler.tlsPrivateKeyFile": path(),
-        "serviceAccountIssuer": issuer, "serviceAccountJWKSURI": issuer,
-        "apiAudiences": FlagRule("an audience without a comma") {
-            !$0.isEmpty && !$0.contains(",") && line.accepts($0)
-        },
-        "admissionControl": name(like: "NodeRestriction"), "appendAdmissionPlugins": name(like: "NodeRestriction"),
-        "proxyMode": one(of: "iptables", "ipvs", "nftables", "userspace").orEmpty,
-        "auditLogFormat": one(of: "json", "legacy"),
-        "ipvsScheduler": one(of: "rr", "wrr", "lc", "wlc", "lblc", "lblcr", "dh", "sh", "sed", "nq", "mh", "fo", "ovf")
-            .orEmpty,
-        "tlsMinVersion": one(of: "VersionTLS10", "VersionTLS11", "VersionTLS12", "VersionTLS13").orEmpty,
-        "enforceNodeAllocatable": FlagRule("none, or a list of pods, system-reserved and kube-reserved") { text in
-            let known = one(of: "pods", "system-reserved", "kube-reserved")
+        "audience": FlagRule("an audience without a comma") { !$0.isEmpty && !$0.contains(",") && line.accepts($0) },
+        "reservations": FlagRule("none, or a list of pods, system-reserved and kube-reserved") { text in
+            let known = one(among: ["pods", "system-reserved", "kube-reserved"])
             return text == "none" || text.split(separator: ",").allSatisfy { known.accepts(String($0)) }
         },
-        "resolvConf": path(or: ""), "auditPolicyFile": path(or: ""), "auditLogPath": path(or: "", "-"),
-        "auditWebhookConfigFile": path(), "auditWebhookMode": one(of: "batch", "blocking", "blocking-strict"),
-        "kubeReservedCgroup": path(or: ""), "systemReservedCgroup": path(or: ""),
-        "kubeletCgroups": path(or: ""), "runtimeCgroups": path(or: ""), "systemCgroups": path(or: ""),
-        "cgroupRoot": path(or: ""),
-        "volumePluginDirectory": path(), "seccompProfileRoot": path(),
-        "authorizationAlwaysAllowPaths": FlagRule("a path such as /metrics") {
-            $0.hasPrefix("/") && consists($0, of: "/-_.*")
-        },
-        "podCIDR": FlagRule("a network such as 10.0.0.0/24") { IPv4CIDR(loose: $0) != nil },
-        "clusterDNS": FlagRule("a list of addresses") {
-            $0.split(separator: ",").allSatisfy { IPv4Address(String($0)) != nil }
-        },
-        "bindAddress": FlagRule("an address such as 0.0.0.0") { IPv4Address($0) != nil || $0 == "::" },
-        "watchCacheSizes": FlagRule("a size such as pods#1000") { $0.contains("#") && consists($0, of: "#.-") },
-        "kubeletPreferredAddressTypes": one(of: "Hostname", "InternalDNS", "InternalIP", "ExternalDNS", "ExternalIP"),
-        "goawayChance": FlagRule("a number from 0 to 0.02") { Double($0).map((0...0.02).contains) == true },
-        "cidrAllocatorType": one(of: "RangeAllocator", "CloudAllocator"),
-        "oidcIssuerURL": issuer, "additionalServiceAccountIssuers": issuer,
-        "oidcRequiredClaim": FlagRule("a claim such as hd=example.com") { $0.contains("=") && line.accepts($0) },
-        "ipvsExcludeCidrs": FlagRule("a network such as 10.0.0.0/8") { text in
+        "urlPath": FlagRule("a path such as /metrics") { $0.hasPrefix("/") && consists($0, of: "/-_.*") },
+        "network": FlagRule("a network such as 10.0.0.0/24") { IPv4CIDR(loose: $0) != nil },
+        "anyNetwork": FlagRule("a network such as 10.0.0.0/8") { text in
             IPv4CIDR(loose: text) != nil || text.contains(":") && text.contains("/") && consists(text, of: ":/")
         },
-        "tlsCipherSuites": FlagRule("a cipher suite such as TLS_AES_128_GCM_SHA256") { text in
+        "addresses": FlagRule("a list of addresses") {
+            $0.split(separator: ",").allSatisfy { IPv4Address(String($0)) != nil }
+        },
+        "host": FlagRule("an address such as 0.0.0.0") { IPv4Address($0) != nil || $0 == "::" },
+        "probedAddress": FlagRule("0.0.0.0, :: or 127.0.0.1, since kubelet probes the pod at 127.0.0.1") {
+            ["0.0.0.0", "::", "127.0.0.1"].contains($0)
+        },
+        "cacheSize": FlagRule("a size such as pods#1000") { $0.contains("#") && consists($0, of: "#.-") },
+        "chance": FlagRule("a number from 0 to 0.02") { Double($0).map((0...0.02).contains) == true },
+        "claim": FlagRule("a claim such as hd=example.com") { $0.contains("=") && line.accepts($0) },
+        "cipherSuite": FlagRule("a cipher suite such as TLS_AES_128_GCM_SHA256") { text in
             text.hasPrefix("TLS_") && consists(text, of: "_")
         },
-        "enableAdmissionPlugins": name(like: "NodeRestriction"),
-        "disableAdmissionPlugins": name(like: "NodeRestriction"),
-        "controllers": FlagRule("*, or a controller such as ttl or -ttl") { $0 == "*" || consists($0, of: "-") },
-        "allowedUnsafeSysctls": FlagRule("a kernel parameter such as net.core.somaxconn or kernel.msg*") { text in
+        "controller": FlagRule("*, or a controller such as ttl or -ttl") { $0 == "*" || consists($0, of: "-") },
+        "unsafeSysctl": FlagRule("a kernel parameter such as net.core.somaxconn or kernel.msg*") { text in
             ["kernel", "fs", "net", "user"].contains { text.hasPrefix($0) } && consists(text, of: "-._/*")
         },
-    ]
-
-    /// The rules for the keys of maps.
-    static let ofKeys: [String: FlagRule] = [
-        "featureGates": name(like: "GracefulNodeShutdown"), "kubeReserved": resource, "systemReserved": resource,
-        "nodeLabels": FlagRule("the key of a label") { isLabel(key: $0, value: "") },
-        "runtimeConfig": FlagRule("an API such as batch/v1 or api/all") { consists($0, of: "-./") },
     ]
 
     /// Each line of a value would become a flag of its own.
@@ -128,11 +97,7 @@ extension FlagRule {
         text.hasPrefix("https://") && consists(text.dropFirst(8), of: "-._~:/%")
     }
 
-    private static let resource = one(of: "cpu", "memory", "ephemeral-storage", "pid")
-
-    private static func one(of choices: String...) -> FlagRule { one(among: choices) }
-
-    private static func one(among choices: [String]) -> FlagRule {
+    static func one(among choices: [String]) -> FlagRule {
         FlagRule("one of \(choices.joined(separator: ", "))") { choices.contains($0) }
     }
 

@@ -4,7 +4,7 @@ import NodeAPI
 
 /// The values that a flag takes, beyond its type; with others, its component would not start.
 ///
-/// These rules are not part of ``Schema``, so that a stored spec that breaks one can still be read and repaired.
+/// Decoding does not apply these rules, so that a stored spec that breaks one can still be read and repaired.
 package struct FlagRule: Sendable {
     /// Such as `true or false`.
     private let wanted: String
@@ -22,13 +22,14 @@ package struct FlagRule: Sendable {
     static func problems(of flags: [String: FlagValue], in section: String) -> [SpecProblem] {
         let type = Schema.kops.types["cluster"]?[section]?.type ?? section
         return flags.sorted { $0.key < $1.key }.flatMap { name, value -> [SpecProblem] in
-            guard let rule = rule(of: name, in: type) else { return [] }
+            guard let field = Schema.kops.types[type]?[name], let rule = rule(of: field) else { return [] }
             let path = SpecPath("spec", section, name)
             switch value {
             case .list(let elements): return rule.problems(of: elements, at: path)
             case .map(let members):
                 return members.sorted { $0.key < $1.key }.flatMap { key, member in
-                    (ofKeys[name] ?? line).problems(of: key, at: path) + rule.problems(of: member, at: path.key(key))
+                    (field.setting?.keyRule ?? line).problems(of: key, at: path)
+                        + rule.problems(of: member, at: path.key(key))
                 }
             default: return rule.problems(of: value.argument, at: path)
             }
@@ -45,23 +46,13 @@ package struct FlagRule: Sendable {
         guard setting.takesEffect, setting.kind != .map else { return nil }
         let standard: FlagRule? =
             setting.kind == .bool ? truth : setting.kind == .int ? number(from: Int(Int32.min)) : nil
-        let rule = setting.field.flatMap { Self.rule(of: $0, in: type) } ?? byFlag[setting.flag ?? ""] ?? standard
+        let field = setting.field.flatMap { Schema.kops.types[type]?[$0] }
+        let rule = field.flatMap(Self.rule) ?? setting.rule ?? standard
         return (setting.isList ? setting.elements(of: text) : [text]).flatMap { rule?.problems(of: $0, at: path) ?? [] }
             .first
     }
 
-    /// For flags without a field.
-    private static let byFlag = [
-        "healthz-bind-address": address,
-        "bind-address": FlagRule("0.0.0.0, :: or 127.0.0.1, since kubelet probes the pod at 127.0.0.1") {
-            ["0.0.0.0", "::", "127.0.0.1"].contains($0)
-        },
-    ]
-
-    private static func rule(of name: String, in type: String) -> FlagRule? {
-        let own = byName["\(type).\(name)"] ?? byName[name] ?? ofTexts["\(type).\(name)"] ?? ofTexts[name]
-        return own ?? standard(for: Schema.kops.types[type]?[name]?.kind)
-    }
+    private static func rule(of field: Schema.Field) -> FlagRule? { field.setting?.rule ?? standard(for: field.kind) }
 
     func problems(of texts: [String], at path: SpecPath) -> [SpecProblem] {
         texts.enumerated().flatMap { problems(of: $1, at: path.index($0)) }
@@ -71,39 +62,25 @@ package struct FlagRule: Sendable {
         accepts(text) ? [] : [SpecProblem(path, mustBe: wanted, found: "\"\(text)\"")]
     }
 
-    private static func standard(for kind: Schema.Kind?) -> FlagRule? {
+    private static func standard(for kind: Schema.Kind) -> FlagRule? {
         switch kind {
-        case .int?: return number(from: 0)
-        case .duration?: return duration
-        case .quantity?: return quantity
-        case .text?, .texts?: return line
+        case .int: return number(from: 0)
+        case .duration: return duration
+        case .quantity: return quantity
+        case .text, .texts: return line
         default: return nil
         }
     }
 
-    /// The fields whose kind says too little or too much.
-    private static let byName: [String: FlagRule] = [
-        // Negative numbers mean that there is no limit.
-        "evictionMaxPodGracePeriod": number(from: -1), "podPidsLimit": number(from: -1),
-        "terminatedPodGCThreshold": number(from: -1),
-        "concurrentDeploymentSyncs": number(from: 1), "concurrentEndpointSyncs": number(from: 1),
-        "concurrentNamespaceSyncs": number(from: 1), "concurrentReplicasetSyncs": number(from: 1),
-        "concurrentHorizontalPodAustoscalerSyncs": number(from: 1), "concurrentJobSyncs": number(from: 1),
-        "auditWebhookBatchBufferSize": number(from: 1), "auditWebhookBatchMaxSize": number(from: 1),
-        "auditWebhookBatchThrottleBurst": number(from: 1), "auditWebhookBatchThrottleQps": rate,
-        "kubeControllerManager.kubeAPIQPS": rate, "kubeScheduler.kubeAPIQPS": rate, "qps": rate,
-        "maxParallelImagePulls": number(from: 1), "nodeLeaseDurationSeconds": number(from: 1), "nodeLabels": labelValue,
-        "networkPluginMTU": number(from: 576, to: 65535),
-        "containerLogMaxFiles": number(from: 2), "nodeCIDRMaskSize": number(from: 1, to: 32),
-        "imageGCHighThresholdPercent": number(from: 0, to: 100), "imageGCLowThresholdPercent": number(from: 0, to: 100),
-        "readOnlyPort": number(from: 0, to: 65535), "serviceNodePortRange": portRange, "metricsBindAddress": address,
-        "containerLogMaxSize": quantity, "kubeReserved": quantity, "systemReserved": quantity,
-        "cpuLimit": cpu, "cpuRequest": cpu, "memoryLimit": memory, "memoryRequest": memory,
-        "minResyncPeriod": duration, "featureGates": truth, "runtimeConfig": truth,
-        "evictionHard": pairs("memory.available<100Mi,nodefs.available<10%", around: "<", of: amount),
-        "evictionSoft": pairs("memory.available<100Mi,nodefs.available<10%", around: "<", of: amount),
-        "evictionMinimumReclaim": pairs("memory.available=100Mi,nodefs.available=1%", around: "=", of: amount),
-        "evictionSoftGracePeriod": pairs("memory.available=30s,nodefs.available=1m", around: "=", of: duration),
+    /// The rules that a row can name with `rule=` and `keys=`.
+    static let named = ofAmounts.merging(ofTexts) { own, _ in own }
+
+    private static let ofAmounts: [String: FlagRule] = [
+        "duration": duration, "quantity": quantity, "cpu": cpu, "memory": memory, "rate": rate, "truth": truth,
+        "portRange": portRange, "address": address,
+        "thresholds": pairs("memory.available<100Mi,nodefs.available<10%", around: "<", of: amount),
+        "reclaims": pairs("memory.available=100Mi,nodefs.available=1%", around: "=", of: amount),
+        "gracePeriods": pairs("memory.available=30s,nodefs.available=1m", around: "=", of: duration),
     ]
 
     private static let duration = FlagRule("a duration of 0 or more, such as 1m30s") { text in
@@ -146,6 +123,13 @@ package struct FlagRule: Sendable {
         let parts = text.split(separator: ":", omittingEmptySubsequences: false)
         guard parts.count < 3, !text.isEmpty else { return text.allSatisfy { $0.isHexDigit || "[:.]".contains($0) } }
         return IPv4Address(String(parts[0])) != nil && (parts.count == 1 || UInt16(parts[1]) != nil)
+    }
+
+    /// The rule for a range such as `1...32` or `1...`; one that begins at -1 has that for no limit.
+    static func number(in range: String) -> FlagRule? {
+        let (first, last) = range.cut(at: "...")
+        guard let least = Int(first), let last else { return nil }
+        return last.isEmpty ? number(from: least) : Int(last).map { number(from: least, to: $0) }
     }
 
     /// Kubernetes keeps most numbers in 32 bits.

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
 
-/// The settings of a component, with what each of them does.
+/// The settings of a component, with what each of them does, from the rows of its type in ``Schema``.
 ///
 /// - Source: kops `pkg/apis/kops/componentconfig.go`, and the help of the programs from 1.20 to 1.34.
 public struct FlagTable: Sendable {
@@ -31,25 +31,28 @@ public struct FlagTable: Sendable {
     package let settings: [ComponentSetting]
     private let byField: [String: ComponentSetting]
 
-    init(_ section: String, _ rows: String) {
+    private init(_ section: String) {
         self.section = section
-        settings = (Self.everywhere + "\n" + rows).split(separator: "\n").map { row in
-            do throws(ComponentSetting.UnknownWord) {
-                return try ComponentSetting(row, in: section)
-            } catch {
-                // The rows are literals, so the first test finds this.
-                preconditionFailure("the table of \(section) has the unknown word \(error.word)")
-            }
-        }
+        settings = Self.settings(of: section)
         byField = settings.reduce(into: [:]) { all, setting in
             if let field = setting.field { all[field] = setting }
         }
     }
 
-    private static let everywhere = """
-        extraArgs elsewhere
-        logLevel --v
-        """
+    /// The fields of an object, such as `leaderElection`, follow it with its name before theirs.
+    private static func settings(of type: String, prefix: String = "") -> [ComponentSetting] {
+        (Schema.kops.rows[type] ?? []).flatMap { name, field -> [ComponentSetting] in
+            var setting = field.setting ?? ComponentSetting(kind: field.kind)
+            if name != "-" { setting.field = prefix + name }
+            return field.kind == .object ? [setting] + settings(of: field.type, prefix: "\(name).") : [setting]
+        }
+    }
+
+    static let kubelet = FlagTable("kubelet")
+    static let proxy = FlagTable("kubeProxy")
+    static let apiServer = FlagTable("kubeAPIServer")
+    static let controllerManager = FlagTable("kubeControllerManager")
+    static let scheduler = FlagTable("kubeScheduler")
 
     /// The flags of a component.
     public static func of(_ component: Component) -> Self {
@@ -71,12 +74,6 @@ public struct FlagTable: Sendable {
             setting.takesEffect ? setting.flag.map { Entry(flag: $0, kind: setting.kind) } : nil
         }
     }
-
-    /// The kinds of the fields that take effect without setting a flag.
-    public var podFields: [String: Kind] { byField.filter { $1.takesEffect && $1.flag == nil }.mapValues(\.kind) }
-
-    /// Fields of kops that cannot be changed here, with the remedy.
-    public var decided: [String: String] { byField.filter { $1.ours != nil }.mapValues(\.remark) }
 
     /// The values by flag name without dashes; each line of a value is passed as a separate flag.
     public func arguments(_ fields: [String: FlagValue]) -> [String: String] {

@@ -71,7 +71,7 @@ package enum JSONSchema {
             if description.standard == "none" { return description.sentence }
             return "\(description.sentence) Default: \(description.literal ?? description.standard)."
         }
-        if let reason = HarmlessFields.reasons[field.key] { return "Has no effect, since \(reason)." }
+        if let reason = field.shape.harmlessReason { return "Has no effect, since \(reason)." }
         return "Is not supported, or has no effect; the command explain gives the reason."
     }
 

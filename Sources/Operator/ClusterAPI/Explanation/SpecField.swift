@@ -17,25 +17,7 @@ package struct SpecField: Sendable {
     }
 
     /// The schema's types, with those that surround a spec.
-    static let types: [String: [String: Schema.Field]] = Schema.kops.types.merging(envelope.types) { own, _ in own }
-
-    private static let envelope = Schema(parsing: [
-        """
-        Cluster
-            text apiVersion kind
-            object metadata:objectMeta spec:cluster
-        InstanceGroup
-            text apiVersion kind
-            object metadata:objectMeta spec:instanceGroup
-        SSHCredential
-            text apiVersion kind
-            object metadata:objectMeta spec:sshCredential
-        objectMeta
-            text creationTimestamp name resourceVersion
-            int generation
-            map annotations labels
-        """
-    ])
+    static let types = Schema.kops.types.merging(Schema(parsing: [ObjectFields.rows]).types) { own, _ in own }
 
     private static let typeNames: [Schema.Kind: String] = [
         .int: "number", .textOrInt: "number or percentage", .texts: "list of texts", .lists: "map of lists",
@@ -48,7 +30,7 @@ package struct SpecField: Sendable {
     package var isListOfObjects: Bool { shape.kind == .list }
     package var typeName: String { Self.typeNames[shape.kind] ?? shape.kind.rawValue }
     /// `nil` for a whole object, and for a field that is supported nowhere.
-    package var description: FieldDescription? { FieldDescriptions.all[key] }
+    package var description: FieldDescription? { shape.description }
 
     var key: String { "\(owner).\(name)" }
 

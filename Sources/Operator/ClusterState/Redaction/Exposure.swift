@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 
-/// How much of a field's value a dump shows; a field that is not listed here is withheld.
+/// How much of a field's value a dump shows; a text is withheld unless its row in the schema says `shown`.
 enum Exposure {
     case nothing
     /// What this program has made from harmless fields.
@@ -47,13 +47,16 @@ enum Exposure {
         guard let name = names.first, let field = Schema.kops.types[type]?[name] else { return .nothing }
         switch field.kind {
         case .object, .list: return ofSpec(names.dropFirst(), type: field.type)
-        case .anys where name == "tasks": return ofTask(names.dropFirst())
-        case .anys where name == "patches": return ofPatch(names.dropFirst())
-        case .any, .anys: return .nothing
         case .bool, .int, .textOrInt, .duration, .quantity: return .word
-        case .text, .texts, .map, .lists:
-            if name == "sysctlParameters" { return .sysctl }
-            return words.contains(name) ? .word : urls.contains(name) ? .url : .nothing
+        case .text, .texts, .map, .lists, .any, .anys: break
+        }
+        switch field.shown {
+        case nil: return .nothing
+        case .word?: return .word
+        case .url?: return .url
+        case .sysctl?: return .sysctl
+        case .tasks?: return ofTask(names.dropFirst())
+        case .patches?: return ofPatch(names.dropFirst())
         }
     }
 
@@ -91,14 +94,10 @@ enum Exposure {
     /// That of the field which sets the flag.
     private static func ofFlag(_ flag: String, of program: String) -> Self {
         guard flag != "emulated-version" else { return .word }
-        let types: [Component: String] = [
-            .kubelet: "kubelet", .proxy: "kubeProxy", .apiServer: "kubeAPIServer",
-            .controllerManager: "kubeControllerManager", .scheduler: "kubeScheduler",
-        ]
-        guard let component = Component(rawValue: program), let type = types[component],
+        guard let component = Component(rawValue: program),
             let field = FlagTable.of(component).entries.first(where: { $0.value.flag == flag })?.key
         else { return .nothing }
-        return ofSpec([field], type: type)
+        return ofSpec([field], type: component.section)
     }
 
     private static let madeForNodes = set(
@@ -107,36 +106,6 @@ enum Exposure {
         instanceGroup keysetRevisions kubeletSigner kubernetesVersion network nodeLabels packages readerKeys role
         endpointKeys secretDigests secrets signingPairs taints trustedPairs usesGossip addonDigests mounts architectures
         addonChains privateDirectories
-        """
-    )
-
-    private static let urls = set(
-        """
-        backupStore channel configBase configStore containerProxy containerRegistry discoveryStore fileRepository
-        keyStore listenMetricsURLs mirrors oidcIssuerURL registryMirrors secretStore
-        """
-    )
-
-    private static let words = set(
-        """
-        additionalNetworkCIDRs additionalSans additionalSecurityGroups allowedUnsafeSysctls auditLogFormat auditLogPath
-        auditPolicyFile authorizationMode bastionPublicName bootstrapper cgroupDriver cidr class cloudLabels
-        cloudProvider clusterDNSDomain containerLogMaxSize containerRuntime controllers cpuCredits cpuManagerPolicy
-        device disableAdmissionPlugins dnsZone domain egress enableAdmissionPlugins enforceNodeAllocatable evictionHard
-        evictionMinimumReclaim evictionSoft evictionSoftGracePeriod externalPolicies featureGates filesystem httpTokens
-        id image instanceGroup instanceInterruptionBehavior instances ipv6CIDR ipvsExcludeCidrs ipvsScheduler kmsKeyId
-        kubeReserved kubeReservedCgroup kubernetesApiAccess kubernetesVersion logLevel machineType masterInternalName
-        masterPublicName masters maxPrice metricsBindAddress minResyncPeriod mode name networkCIDR networkID nodeLabels
-        nodePortAccess nodes nonMasqueradeCIDR oidcGroupsClaim oidcGroupsPrefix oidcUsernameClaim oidcUsernamePrefix
-        onDemandAllocationStrategy packages path permissionsBoundary podCIDR profile provider proxyMode region
-        resolvConf role roles rootVolumeEncryptionKey rootVolumeType runtimeConfig sandboxImage securityGroupOverride
-        serverIP serviceClusterIPRange serviceNodePortRange spotAllocationStrategy sshAccess sshKeyName subnets
-        suspendProcesses systemReserved systemReservedCgroup taints target tenancy tlsCipherSuites tlsMinVersion
-        topologyManagerPolicy type updatePolicy upstreamNameservers version volumeType zone zones
-        addresses days helperImage hours timeZone
-        allocationId before bucket bucketPrefix privateIPv4Address requires sslCertificate sslPolicy
-        availabilityZoneHints clusterName dnsServers externalNetwork externalSubnet floatingNetwork floatingSubnet method
-        vSphereDatacenter vSphereDatastore vSphereFolder vSphereNetwork vSphereResourcePool vSphereServer
         """
     )
 

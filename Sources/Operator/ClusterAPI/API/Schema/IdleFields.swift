@@ -2,25 +2,10 @@
 import Core
 
 /// The fields of kops that ask for what is the case anyway, and so are accepted whether or not they are supported.
+///
+/// Their rows say `noop=VALUE`. Only some objects mean nothing when they are empty; others, such as `calico: {}`, turn
+/// something on.
 enum IdleFields {
-    /// The objects that mean nothing when they are empty; others, such as `calico: {}`, turn something on.
-    private static let containers: Set = [
-        "authentication", "cloudConfig", "cloudControllerManager", "docker", "externalDns", "iam", "ntp",
-    ]
-
-    /// Values by `TYPE.FIELD`.
-    private static let values: [String: JSONValue] = [
-        "cluster.DisableSubnetTags": false, "cluster.isolateMasters": false, "cluster.useHostCertificates": false,
-        "cluster.hooks": [], "instanceGroup.hooks": [], "loadBalancer.useForInternalApi": false, "iam.legacy": false,
-        "iam.useServiceAccountExternalPermissions": false, "iam.serviceAccountExternalPermissions": [],
-        "containerd.address": "/run/containerd/containerd.sock", "containerd.root": "/var/lib/containerd",
-        "containerd.state": "/run/containerd", "containerd.installCriCtl": false, "containerd.installNerdCtl": false,
-        "instanceGroup.rootVolumeDeleteOnTermination": true,
-        "docker.skipInstall": true, "cloudConfig.manageStorageClasses": false,
-        "kubelet.cpuManagerPolicy": "", "kubelet.topologyManagerPolicy": "", "kubeAPIServer.auditLogFormat": "",
-
-    ]
-
     /// A spec without them.
     static func removing(from spec: JSONValue, ofType type: String) -> JSONValue {
         var spec = spec
@@ -46,7 +31,7 @@ enum IdleFields {
         guard var members = value.object else { return value }
         for (name, member) in members {
             guard let field = Schema.kops.types[type]?[name] else { continue }
-            if values["\(type).\(name)"] == member {
+            if field.noop == member {
                 members[name] = nil
             } else if field.kind == .object {
                 let rest = pruned(member, field.type)
@@ -54,7 +39,7 @@ enum IdleFields {
                 let isOff =
                     member["enabled"] == .bool(false) && !["kubeProxy", "masquerade", "nri"].contains(name)
                     || name == "externalDns" && (member["disable"] == .bool(true) || member["provider"] == "none")
-                members[name] = isOff || containers.contains(name) && rest == .object([:]) ? nil : rest
+                members[name] = isOff || field.noop == rest ? nil : rest
             }
         }
         return .object(members)

@@ -6,37 +6,17 @@ extension Schema {
         "alicloud", "aws", "azure", "baremetal", "digitalocean", "gce", "hetzner", "openstack", "scaleway", "vsphere",
     ]
 
-    /// The fields of a cluster that are ``CloudSettings``.
-    static let clusterSettings = [
-        "DisableSubnetTags", "additionalNetworkCIDRs", "additionalPolicies", "cloudConfig", "externalPolicies", "iam",
-        "nodeTerminationHandler",
-        "project", "serviceAccountIssuerDiscovery", "sshKeyName", "target", "warmPool",
-    ]
+    /// The fields of a cluster, of an etcd member and of an instance group that are ``CloudSettings``.
+    static let clusterSettings = names(in: "cluster", for: .cloud)
+    static let etcdMemberSettings = names(in: "etcdMember", for: .cloud)
+    static let groupSettings = names(in: "instanceGroup", for: .cloud)
 
     /// The fields of a cluster, of its `kubeDNS` and of its `networking` whose meaning is the catalogue's to say.
-    package static let addonSettings = [
-        "authentication", "awsLoadBalancerController", "certManager", "cloudControllerManager", "clusterAutoscaler",
-        "externalDns",
-        "localPathProvisioner", "metalLB", "metricsServer", "networkPolicies", "nodeExporter", "nodeProblemDetector",
-        "podIdentityWebhook", "snapshotController", "traefik",
-    ]
-    static let dnsSettings = ["nodeLocalDNS"]
-    static let podNetworks = ["amazonvpc", "calico", "cilium", "flannel", "kindnet", "kuberouter"]
+    package static let addonSettings = names(in: "cluster", for: .addon)
+    static let dnsSettings = names(in: "kubeDNS", for: .addon)
+    static let podNetworks = names(in: "networking", for: .addon)
 
-    /// The fields of an etcd member that are ``CloudSettings``.
-    static let etcdMemberSettings = ["encryptedVolume", "kmsKeyId", "volumeIops", "volumeThroughput", "volumeType"]
-
-    /// The fields of an instance group that are ``CloudSettings``.
-    static let groupSettings = [
-        "autoscale", "autoscalePriority",
-        "additionalSecurityGroups", "associatePublicIp", "capacityRebalance", "cpuCredits",
-        "detailedInstanceMonitoring",
-        "externalLoadBalancers", "gcpProvisioningModel", "iam", "instanceInterruptionBehavior", "instanceMetadata",
-        "instanceProtection",
-        "maxInstanceLifetime", "maxPrice", "mixedInstancesPolicy", "rootVolumeEncryption", "rootVolumeEncryptionKey",
-        "rootVolumeIops",
-        "rootVolumeOptimization", "rootVolumeThroughput", "rootVolumeType", "securityGroupOverride", "suspendProcesses",
-        "tenancy",
-        "volumes", "warmPool",
-    ]
+    private static func names(in type: String, for reader: Field.Reader) -> [String] {
+        (kops.rows[type] ?? []).filter { $0.field.reader == reader }.map(\.name)
+    }
 }

@@ -7,7 +7,7 @@ import Core
 /// fields that are not supported.
 ///
 /// - Source: kops `pkg/apis/kops/v1alpha2`; `addonOverrides`, `bootstrapper`, `mirrors`, `sealed`, `encrypted`,
-///   `masqueradeAll`, `tasks`, `extraArgs` and `extraConfig` are additions of this project.
+///   `masqueradeAll`, `tasks`, `extraArgs` and `extraConfig` are among the additions of this project.
 package struct Schema: Sendable {
     /// The type of a field; `list` and `object` refer to another type by name.
     package enum Kind: String {
@@ -19,41 +19,48 @@ package struct Schema: Sendable {
         case list, object
     }
 
-    package struct Field: Equatable {
-        package var kind: Kind
-        /// The type of the object, or of the list's elements.
-        package var type = ""
-    }
-
     /// The fields by name, by type.
     package let types: [String: [String: Field]]
+
+    /// Each type's rows in their order, with those of a component that are no field and so have the name `-`.
+    let rows: [String: [(name: String, field: Field)]]
 
     /// The names of all fields of all types.
     let names: Set<String>
 
-    package static let kops = Schema(parsing: [clusterTypes, componentTypes, networkingTypes, cloudTypes, groupTypes])
+    package static let kops = Schema(parsing: [
+        ClusterFields.rows, EtcdFields.rows, GroupFields.rows, RuntimeFields.rows, CloudFields.rows, AddonFields.rows,
+        NetworkFields.rows, ComponentFields.rows, KubeletFields.rows, ProxyFields.rows, APIServerFields.rows,
+        ControllerFields.rows,
+    ])
 
-    /// Parses type definitions.
-    ///
-    /// Type names are not indented, kinds are indented by four spaces, and continuation lines by eight. A field is
-    /// written as `name`, `name:type`, or `name:` if the type has the same name.
-    init(parsing texts: [String]) {
+    /// Parses tables in the notation of ``Field``; they are literals, so the first test finds a fault in one.
+    init(parsing tables: [String]) {
         var types: [String: [String: Field]] = [:]
-        var type = ""
-        var kind = Kind.text
-        for line in texts.joined(separator: "\n").split(separator: "\n") {
-            let indent = line.prefix { $0 == " " }.count
-            var words = line.split(separator: " ").map(String.init)[...]
-            if indent == 0 { type = words.removeFirst() }
-            if indent == 4 { kind = Kind(rawValue: words.removeFirst()) ?? .any }
-            for word in words {
-                let parts = word.split(separator: ":").map(String.init)
-                let isObject = kind == .list || kind == .object
-                types[type, default: [:]][parts[0]] = Field(kind: kind, type: isObject ? parts.last ?? "" : "")
+        var rows: [String: [(name: String, field: Field)]] = [:]
+        var names: Set<String> = []
+        var owners: [String] = []
+        var standard: String?
+        for line in tables.flatMap({ $0.parts(between: "\n") }) {
+            guard let text = line.cut(at: "    ").tail else {
+                let heading = line.cut(at: " = ")
+                (owners, standard) = (heading.head.parts(between: " "), heading.tail)
+                continue
+            }
+            do throws(Field.UnknownWord) {
+                let row = try Field.parsed(text, standard: standard ?? "none")
+                for owner in owners {
+                    rows[owner, default: []].append(row)
+                    guard row.name != "-" else { continue }
+                    names.insert(row.name)
+                    let earlier = types[owner, default: [:]].updateValue(row.field, forKey: row.name)
+                    precondition(earlier == nil, "\(owner).\(row.name) has two rows")
+                }
+            } catch {
+                preconditionFailure("\"\(error.word)\" is no word of the notation: \(line)")
             }
         }
-        self.types = types
-        names = Set(types.values.flatMap(\.keys))
+        (self.types, self.rows, self.names) = (types, rows, names)
     }
 
     /// A value in whose maps a key that stands alone has an empty value, as kops reads it.
