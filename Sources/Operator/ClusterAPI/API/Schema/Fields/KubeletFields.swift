@@ -69,6 +69,7 @@ enum KubeletFields {
             networkPluginName text --network-plugin ours=cni|kubenet remedy: set spec.networking
             nodeLabels map elsewhere rule=labelValue keys=labelKey shown = none # Puts these labels on the Nodes.
             nodeLeaseDurationSeconds int config=nodeLeaseDurationSeconds range=1... # Sets how long the Lease that shows a node alive is valid.
+            nodeStatusReportFrequency duration config=nodeStatusReportFrequency = `5m0s` # Sets how often kubelet reports its node's status while nothing changes.
             nodeStatusUpdateFrequency duration --node-status-update-frequency alsoConfig = `4s` # Sets how often kubelet computes its node's status.
             nonMasqueradeCIDR text ours=$shared shown remedy: set spec.nonMasqueradeCIDR
             nvidiaGPUs int until=19
@@ -133,7 +134,7 @@ enum KubeletFields {
         imagePullCredentialsVerificationPolicy imageServiceEndpoint iptablesDropBit iptablesMasqueradeBit kubeAPIBurst
         localStorageCapacityIsolation logging makeIPTablesUtilChains maxOpenFiles memoryManagerPolicy
         memoryReservationPolicy memoryThrottlingFactor mergeDefaultEvictionSettings nodeStatusMaxImages
-        nodeStatusReportFrequency oomScoreAdj podLogsDir podsPerCore port preloadedImagesVerificationAllowlist
+        oomScoreAdj podLogsDir podsPerCore port preloadedImagesVerificationAllowlist
         qosReserved reservedMemory reservedSystemCPUs runOnce showHiddenMetricsForVersion
         shutdownGracePeriodByPodPriority singleProcessOOMKill staticPodURL staticPodURLHeader syncFrequency
         tlsCurvePreferences topologyManagerPolicyOptions topologyManagerScope tracing userNamespaces volumePluginDir
