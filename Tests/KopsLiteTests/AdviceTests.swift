@@ -16,7 +16,7 @@ import Testing
     private static let update = "update cluster \(EtcdScene.cluster) --yes"
 
     private func lose(_ names: String..., in bench: Bench) async throws {
-        for name in names { await bench.store.remove(try StoreKey("\(EtcdScene.cluster)/\(name)"), when: .always) }
+        for name in names { try await bench.store.remove(try StoreKey("\(EtcdScene.cluster)/\(name)"), when: .always) }
     }
 
     private func machines(_ bench: Bench) async -> Int { await bench.cloud.machines.count }

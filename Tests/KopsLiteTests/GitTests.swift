@@ -178,7 +178,7 @@ import Testing
         try await Bench.withOwnKeyring { bench in
             let alice = try await checkout(by: "alice", of: bench)
             let key = try StoreKey("demo.example.com/spec/instancegroups/nodes.json")
-            let real = String(decoding: await alice.store.read(key)?.bytes ?? [], as: UTF8.self)
+            let real = String(decoding: try await alice.store.read(key)?.bytes ?? [], as: UTF8.self)
             let forged = Array(real.replacing(#""maxSize" : 1"#, with: #""maxSize" : 77"#).utf8)
             try await alice.store.write(forged, to: key, when: .always)
             var stranger = alice
@@ -187,7 +187,7 @@ import Testing
                 for option in ["", " --dry-run", " --force-conflicts"] {
                     let result = await author.run(replace + option)
                     #expect(result.code == 1 && !result.text.contains("is 77"), "\(result.text)")
-                    #expect(await alice.store.read(key)?.bytes == forged)
+                    #expect(try await alice.store.read(key)?.bytes == forged)
                 }
             }
             #expect(try await alice.obey(replace) == ["replace --force -f all.yaml"])
@@ -211,7 +211,7 @@ import Testing
             #expect(await alice.run("validate cluster \(named)").text.contains("\(key) is refused"))
             #expect(try await alice.obey(replace) == ["replace --force -f all.yaml"])
             try await alice.succeed(set)
-            await alice.store.remove(key, when: .always)
+            try await alice.store.remove(key, when: .always)
             #expect(try await alice.succeed(replace).contains("~ spec.maxSize: 5 -> 1"))
         }
     }
@@ -219,7 +219,7 @@ import Testing
     @Test func anOldCopyOfASpecIsNotMadeNew() async throws {
         try await Bench.withOwnKeyring { bench in
             let key = try StoreKey("demo.example.com/spec/instancegroups/nodes.json")
-            let old = await bench.store.read(key)?.bytes ?? []
+            let old = try await bench.store.read(key)?.bytes ?? []
             try await bench.succeed("set ig nodes spec.maxSize=5 \(named)", "update cluster \(named) --yes")
             var alice = try await checkout(by: "alice", of: bench)
             try await alice.store.write(old, to: key, when: .always)
@@ -227,7 +227,7 @@ import Testing
             for line in [replace, "set ig nodes spec.packages=htop \(named)"] {
                 #expect(await alice.run(line).notes.contains("was written before generation 2"))
             }
-            #expect(await alice.store.read(key)?.bytes == old)
+            #expect(try await alice.store.read(key)?.bytes == old)
         }
     }
 

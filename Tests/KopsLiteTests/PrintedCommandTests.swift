@@ -256,8 +256,8 @@ extension Bench {
     fileprivate func lose(_ names: String...) async throws {
         for name in names {
             let key = try StoreKey("\(cluster)/\(name)")
-            let below = await store.list(key)
-            for lost in below + [key] { await store.remove(lost, when: .always) }
+            let below = try await store.list(key)
+            for lost in below + [key] { try await store.remove(lost, when: .always) }
         }
     }
 

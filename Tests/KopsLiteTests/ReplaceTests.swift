@@ -92,7 +92,7 @@ import Testing
         var bench = first
         bench.files["all"] = [cluster, Self.group("b"), Self.group("c")].joined(separator: "---\n")
         let keys = await bench.store.keys
-        await bench.store.failAfter(writes: writes)
+        await bench.store.failAfter(writes: writes, isOnlyFull: true)
         #expect(await bench.run("replace -f all").code == 1)
         #expect(await bench.store.keys == keys)
         await bench.store.failAfter(writes: .max)

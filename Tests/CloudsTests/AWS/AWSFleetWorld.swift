@@ -58,7 +58,7 @@ struct AWSFleetWorld: World {
     var shell: any RemoteShell { bench.shell }
 
     func store(at url: String, credentialsFile: String?) -> any StateStore {
-        FleetWorld.Store(base: bench.store, fleet: fleet)
+        fleet.mortal(bench.store)
     }
     func agent(named name: String) -> [UInt8]? { bench.agent(named: name) }
     func cloud(named name: String) -> any Cloud { TestCloud() }

@@ -124,7 +124,7 @@ struct CloudWorld: World {
     }
 
     func store(at url: String, credentialsFile: String?) -> any StateStore {
-        fleet.map { FleetWorld.Store(base: store, fleet: $0) } ?? store
+        fleet?.mortal(store) ?? store
     }
     func agent(named name: String) -> [UInt8]? { Array(name.utf8) }
     func cloud(named name: String) -> any Cloud { TestCloud() }

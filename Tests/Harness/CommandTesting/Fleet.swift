@@ -149,6 +149,11 @@ actor Fleet: MachineControl, KubernetesAPI {
         if isKilled { throw Killed() }
     }
 
+    /// A store as the CLI has it, which cannot use it any more once it is killed.
+    nonisolated func mortal(_ store: any StateStore) -> any StateStore {
+        HookedStore(base: store, before: { try await self.admit(isChange: $0.isChange) })
+    }
+
     /// Every request to the API passes here.
     private func admit(_ method: String, _ path: String) throws {
         try admit(isChange: method != "GET")

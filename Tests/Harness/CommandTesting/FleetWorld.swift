@@ -21,8 +21,6 @@ struct FleetWorld: World {
     var answer: String? = "y"
     var hookStatus: Int32 = 0
     let hooks = Bench.Recorder()
-    /// An object that the store fails to read, and how.
-    var unreadable: (key: StoreKey, error: StoreError)?
 
     /// A running cluster with three control planes, from a store that only has to be made once.
     init(workers: Int, rollingUpdate: String? = nil) async throws {
@@ -47,9 +45,7 @@ struct FleetWorld: World {
     var http: any HTTPClient { bench.http }
     var shell: any RemoteShell { bench.shell }
 
-    func store(at url: String, credentialsFile: String?) -> any StateStore {
-        Store(base: bench.store, fleet: fleet, unreadable: unreadable)
-    }
+    func store(at url: String, credentialsFile: String?) -> any StateStore { fleet.mortal(bench.store) }
     func agent(named name: String) -> [UInt8]? { nil }
     func cloud(named name: String) -> any Cloud { fleet }
     func kubeAPI(of cluster: ResolvedCluster, in repository: ClusterRepository) -> any KubernetesAPI { fleet }
@@ -93,31 +89,5 @@ struct FleetWorld: World {
             #expect(node.annotations.keys.allSatisfy { $0 == TurnCall.annotation }, "\(comment)")
         }
         #expect(try await bench.repository.rollout(of: Fleet.cluster)?.record == nil, "\(comment)")
-    }
-
-    /// The store, which a killed CLI cannot use any more.
-    struct Store: StateStore {
-        let base: any StateStore
-        let fleet: Fleet
-        var unreadable: (key: StoreKey, error: StoreError)?
-        var url: String { base.url }
-
-        func read(_ key: StoreKey) async throws -> StoredObject? {
-            try await fleet.admit(isChange: false)
-            if let unreadable, key == unreadable.key { throw unreadable.error }
-            return try await base.read(key)
-        }
-
-        func list(_ prefix: StoreKey) async throws -> [StoreKey] { try await base.list(prefix) }
-
-        func write(_ bytes: [UInt8], to key: StoreKey, when condition: WriteCondition) async throws -> ObjectVersion {
-            try await fleet.admit(isChange: true)
-            return try await base.write(bytes, to: key, when: condition)
-        }
-
-        func remove(_ key: StoreKey, when condition: WriteCondition) async throws {
-            try await fleet.admit(isChange: true)
-            try await base.remove(key, when: condition)
-        }
     }
 }

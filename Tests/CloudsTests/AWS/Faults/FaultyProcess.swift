@@ -12,7 +12,7 @@ import Synchronization
 @testable import KopsLite
 
 /// One run of the CLI on a bench, with faults.
-final class FaultyProcess: World, HTTPClient, StateStore {
+final class FaultyProcess: World, HTTPClient {
     private let bench: AWSBench
     private let schedule: AWSFaultSchedule
     private let isKilled = Mutex(false)
@@ -48,20 +48,6 @@ final class FaultyProcess: World, HTTPClient, StateStore {
 
     private func checkAlive() throws { if isKilled.withLock({ $0 }) { throw CancellationError() } }
 
-    var url: String { bench.store.url }
-    func read(_ key: StoreKey) async -> StoredObject? { await bench.store.read(key) }
-    func list(_ prefix: StoreKey) async -> [StoreKey] { await bench.store.list(prefix) }
-
-    func write(_ bytes: [UInt8], to key: StoreKey, when condition: WriteCondition) async throws -> ObjectVersion {
-        try checkAlive()
-        return try await bench.store.write(bytes, to: key, when: condition)
-    }
-
-    func remove(_ key: StoreKey, when condition: WriteCondition) async throws {
-        try checkAlive()
-        try await bench.store.remove(key, when: condition)
-    }
-
     var clock: any Clock<Duration> { bench.clock }
     var now: Date { bench.now }
     var environment: [String: String] { bench.environment }
@@ -70,7 +56,9 @@ final class FaultyProcess: World, HTTPClient, StateStore {
     var http: any HTTPClient { self }
     var shell: any RemoteShell { bench.shell }
 
-    func store(at url: String, credentialsFile: String?) -> any StateStore { self }
+    func store(at url: String, credentialsFile: String?) -> any StateStore {
+        HookedStore(base: bench.store, before: { if $0.isChange { try self.checkAlive() } })
+    }
     func agent(named name: String) -> [UInt8]? { bench.agent(named: name) }
     func cloud(named name: String) -> any Cloud { bench.cloud(named: name) }
     func kubeAPI(of cluster: ResolvedCluster, in repository: ClusterRepository) -> any KubernetesAPI { TestKube() }

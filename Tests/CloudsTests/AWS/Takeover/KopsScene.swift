@@ -108,7 +108,7 @@ struct KopsScene: Sendable {
     }
 
     /// One run of the CLI, which makes no call once it is killed.
-    private final class Process: World, HTTPClient, StateStore {
+    private final class Process: World, HTTPClient {
         private let scene: KopsScene
         private let interfere: Interference
         private let isKilled = Mutex(false)
@@ -141,20 +141,11 @@ struct KopsScene: Sendable {
             return response
         }
 
-        var url: String { scene.bench.store.url }
-        func read(_ key: StoreKey) async -> StoredObject? { await scene.bench.store.read(key) }
-        func list(_ prefix: StoreKey) async -> [StoreKey] { await scene.bench.store.list(prefix) }
-
-        func write(_ bytes: [UInt8], to key: StoreKey, when condition: WriteCondition) async throws -> ObjectVersion {
-            let step = String(decoding: bytes.prefix(key.parts.last == "takeover.json" ? .max : 0), as: UTF8.self)
-                .firstMatch(of: /"step" ?: ?"(\w+)"/)
-            try await admit(step.map { "record \($0.1)" } ?? "write \(key)")
-            return try await scene.bench.store.write(bytes, to: key, when: condition)
-        }
-
-        func remove(_ key: StoreKey, when condition: WriteCondition) async throws {
-            try await admit("remove \(key)")
-            try await scene.bench.store.remove(key, when: condition)
+        private func admit(toStore request: HookedStore.Request) async throws {
+            guard request.isChange else { return }
+            let record = request.bytes.prefix(request.key.parts.last == "takeover.json" ? .max : 0)
+            let step = String(decoding: record, as: UTF8.self).firstMatch(of: /"step" ?: ?"(\w+)"/)
+            try await admit(step.map { "record \($0.1)" } ?? "\(request.kind) \(request.key)")
         }
 
         var clock: any Clock<Duration> { MachinesClock(scene: scene) }
@@ -166,8 +157,10 @@ struct KopsScene: Sendable {
         var shell: any RemoteShell { scene.bench.shell }
 
         func store(at url: String, credentialsFile: String?) throws -> any StateStore {
-            url == self.url
-                ? self : try openStore(url, context: StoreContext(http: self, environment: environment, clock: clock))
+            guard url == scene.bench.store.url else {
+                return try openStore(url, context: StoreContext(http: self, environment: environment, clock: clock))
+            }
+            return HookedStore(base: scene.bench.store, before: { try await self.admit(toStore: $0) })
         }
         func agent(named name: String) -> [UInt8]? { scene.bench.agent(named: name) }
         func cloud(named name: String) -> any Cloud { scene.bench.cloud(named: name) }

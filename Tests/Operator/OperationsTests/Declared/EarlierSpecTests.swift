@@ -100,15 +100,15 @@ struct EarlierSpecTests {
         bench.files["group"] = try await bench.succeed("get ig nodes -o yaml")
         let keys = try await bench.store.list(ClusterLayout(clusterName: name).root())
         let key = try keys.first { $0.description.contains(object) } ?? StoreKey("\(name)/\(object)")
-        let found = await bench.store.read(key).map { ObjectAuthenticator.removingCode(from: $0.bytes) }
+        let found = try await bench.store.read(key).map { ObjectAuthenticator.removingCode(from: $0.bytes) }
         var document = try found.map { try JSONValue(parsing: $0) } ?? [:]
         document["format"] = 2
         try await bench.authenticated.write(document.encoded(), to: key, when: .always)
-        let before = await bench.store.read(key)?.bytes
+        let before = try await bench.store.read(key)?.bytes
         var said = ""
         for line in ["replace -f group", "etcd status", "update cluster --yes"] { said += await bench.run(line).text }
         #expect(said.contains("written by a newer kopslite") && !said.contains(/damaged|lost/), "\(said)")
-        #expect(await bench.store.read(key)?.bytes == before)
+        #expect(try await bench.store.read(key)?.bytes == before)
     }
 
     @Test func aKeyringKeepsWhatItDoesNotKnow() throws {

@@ -56,7 +56,7 @@ import Testing
             if let damage {
                 try await bench.store.write(damage, to: key, when: .always)
             } else {
-                await bench.store.remove(key, when: .always)
+                try await bench.store.remove(key, when: .always)
             }
             var machine = machine
             try await bench.obey(Self.update)
@@ -70,8 +70,8 @@ import Testing
     func specAndGeneration() async throws {
         var (bench, machine) = try await Bench.withMachine()
         let spec = try StoreKey("\(Self.name)/spec/cluster.json")
-        await bench.store.remove(spec, when: .always)
-        await bench.store.remove(try StoreKey("\(Self.name)/generations/2/manifest.json"), when: .always)
+        try await bench.store.remove(spec, when: .always)
+        try await bench.store.remove(try StoreKey("\(Self.name)/generations/2/manifest.json"), when: .always)
         let notes = await bench.run(Self.update).notes
         #expect(notes.contains("generations/N/objects/spec"), "\(notes)")
         let older = try await bench.store.read(StoreKey("\(Self.name)/generations/1/objects/spec/cluster.json"))
@@ -86,7 +86,7 @@ import Testing
         let (bench, follower) = try await Bench.withMachine()
         var machine = follower
         for name in ["spec/cluster.json", "private/control-plane/kubernetes-ca.json"] {
-            await bench.store.remove(try StoreKey("\(Self.name)/\(name)"), when: .always)
+            try await bench.store.remove(try StoreKey("\(Self.name)/\(name)"), when: .always)
         }
         try await bench.obey(Self.update)
         try await expectSound(bench, &machine, "spec and keys")
@@ -95,9 +95,9 @@ import Testing
     @Test("lists say what the store has lost")
     func lists() async throws {
         let (bench, _) = try await Bench.withMachine()
-        await bench.store.remove(try StoreKey("\(Self.name)/generations/1/manifest.json"), when: .always)
+        try await bench.store.remove(try StoreKey("\(Self.name)/generations/1/manifest.json"), when: .always)
         #expect(await bench.run("log \(Self.name)").notes.contains("the generation before 2 is lost"))
-        await bench.store.remove(try StoreKey("\(Self.name)/spec/cluster.json"), when: .always)
+        try await bench.store.remove(try StoreKey("\(Self.name)/spec/cluster.json"), when: .always)
         #expect(try await bench.obey("get clusters") == ["revert 2 --name \(Self.name) --yes"])
     }
 
@@ -171,8 +171,10 @@ import Testing
         let copy = await bench.store.objects
         switch damage {
         case .generationsLost, .allLost:
-            for key in await bench.store.list(try layout.generations()) { await bench.store.remove(key, when: .always) }
-            if damage == .allLost { await bench.store.remove(try layout.head(), when: .always) }
+            for key in try await bench.store.list(try layout.generations()) {
+                try await bench.store.remove(key, when: .always)
+            }
+            if damage == .allLost { try await bench.store.remove(try layout.head(), when: .always) }
         case .olderCopy, .olderCopyAndMore:
             try await bench.edit("instancegroups nodes", "  minSize: 3", "  minSize: 2")
             try await bench.obey(Self.update)
@@ -209,7 +211,7 @@ import Testing
         let mine = objects.filter { $0.key.parts.starts(with: prefix) }.map { key, object in
             (key.parts.dropFirst(prefix.count).joined(separator: "/"), object.bytes)
         }
-        await bench.store.remove(try layout.head(), when: .always)
+        try await bench.store.remove(try layout.head(), when: .always)
         try await GenerationWriter(store: bench.store, layout: layout, signers: signers, author: "a@b")
             .publish(objects: Dictionary(uniqueKeysWithValues: mine), previous: nil, message: "m", now: Date())
     }
@@ -250,7 +252,7 @@ import Testing
         let (bench, _) = try await Bench.withMachine()
         let layout = ClusterLayout(clusterName: Self.name)
         let lost = try layout.secret(KeysetName.frontProxy, for: .controlPlane)
-        for key in [lost, try layout.manifest(2)] { await bench.store.remove(key, when: .always) }
+        for key in [lost, try layout.manifest(2)] { try await bench.store.remove(key, when: .always) }
         let report = await bench.run("validate cluster \(Self.name)").output
         #expect(report.contains("the manifest of") && report.contains("private keys of front-proxy-ca"), "\(report)")
         for hint in Remedy.commands(in: report).filter({ !$0.hasPrefix("validate") && !$0.hasPrefix("toolbox") }) {
@@ -259,7 +261,7 @@ import Testing
         let rest = await bench.run("validate cluster \(Self.name)").output.split(separator: "\n")
         #expect(rest.filter { $0.contains("Store") }.map { $0.hasSuffix("the history ends there") } == [true])
         // Without any trusted keys nothing can be verified, which must be reported too.
-        for key in [try layout.trust(), try layout.keyring()] { await bench.store.remove(key, when: .always) }
+        for key in [try layout.trust(), try layout.keyring()] { try await bench.store.remove(key, when: .always) }
         #expect(await bench.run("validate cluster \(Self.name)").output.contains("Store"))
     }
 
@@ -276,7 +278,7 @@ import Testing
             for name in EtcdClusterConfig.names { try? await EtcdScene.leave(scene.place(name)) }
         }
         #expect(await scene.bench.run(Self.update).code == 0)
-        await scene.bench.store.remove(try StoreKey("\(Self.name)/\(name)"), when: .always)
+        try await scene.bench.store.remove(try StoreKey("\(Self.name)/\(name)"), when: .always)
         #expect(await scene.bench.run(Self.update).code == 0)
         let inForce = await CurrentConfiguration(of: Self.name, in: ClusterRepository(store: scene.bench.store))
         #expect(inForce?.number == 3 && inForce?.apiAddress == "10.64.0.254")
@@ -286,7 +288,7 @@ import Testing
     func lostKeyring() async throws {
         let (bench, _) = try await Bench.withMachine()
         let layout = ClusterLayout(clusterName: Self.name)
-        for key in [try layout.keyring(), try layout.trust()] { await bench.store.remove(key, when: .always) }
+        for key in [try layout.keyring(), try layout.trust()] { try await bench.store.remove(key, when: .always) }
         let count = await bench.store.count
         for option in ["", "--yes"] {
             let result = await bench.run("update cluster \(Self.name)", option)

@@ -125,7 +125,7 @@ import Testing
         bench.cloud = cloud(logging: "entered")
         let machine = String(repeating: "n", count: 63)
         try await bench.report(.sample(machine, .failed))
-        await bench.store.remove(try StoreKey("\(name)/spec/cluster.json"), when: .always)
+        try await bench.store.remove(try StoreKey("\(name)/spec/cluster.json"), when: .always)
         let files = try await dump(bench, "--skip-machines")
         #expect(files["machines/\(machine)/nodeup.json"]?.contains("failed") == true)
         #expect(files["dump.txt"]?.contains("missing: the plan: the spec of \(name) is missing") == true)

@@ -63,7 +63,7 @@ import Testing
             "create cluster \(Self.cluster) --zones local-a --kubernetes-version 1.20.2 --file-repository"
             + " \(RepositoryHTTP.url) --yes"
         #expect(await bench.run(create).code == 0)
-        for key in await bench.store.keys { await bench.store.remove(try StoreKey(key), when: .always) }
+        for key in await bench.store.keys { try await bench.store.remove(try StoreKey(key), when: .always) }
         let refused = await bench.run(create)
         #expect(refused.code == 1 && refused.notes.contains("would not trust new keys"), "\(refused.text)")
         #expect(await bench.store.keys.allSatisfy { $0.contains("/spec/") }, "there are new keys")

@@ -54,7 +54,7 @@ import Testing
             case .garbage:
                 try await bench.store.write([1], to: place, when: .always)
                 return
-            case .removal: return await bench.store.remove(place, when: .always)
+            case .removal: return try await bench.store.remove(place, when: .always)
             }
             try await admission.grant(keys, to: #require(await admission.request()))
         }

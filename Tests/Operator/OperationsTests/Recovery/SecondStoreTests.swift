@@ -124,7 +124,7 @@ import Testing
                 if let bytes = (contents + [nil]).randomElement(using: &random) ?? nil {
                     try await scene.bench.store.write(bytes, to: place, when: .always)
                 } else {
-                    await scene.bench.store.remove(place, when: .always)
+                    try await scene.bench.store.remove(place, when: .always)
                 }
                 try await scene.copy()
                 try #require(try await scene.kept == kept, "seed \(seed): \(place)")

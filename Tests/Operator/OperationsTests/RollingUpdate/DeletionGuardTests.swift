@@ -176,9 +176,9 @@ import Testing
         .refused(StoreRefusal(code: "credentials-expired", url: "s3://b", reason: "it has timed out", hint: "log in")),
     ])
     func aFailingStoreDeletesNoMachine(error: StoreError) async throws {
-        var world = try await FleetWorld(workers: 2)
+        let world = try await FleetWorld(workers: 2)
         let key = try ClusterLayout(clusterName: Fleet.cluster).instanceGroup("nodes")
-        world.unreadable = (key, error)
+        await world.bench.store.hook(before: { if $0.kind == .read, $0.key == key { throw error } })
         let result = await world.run("delete instance nodes-2 --name \(Fleet.cluster) --cloudonly --yes")
         #expect(result.code != 0 && result.notes.contains("it has timed out"), "\(result.text)")
         #expect(await world.fleet.machines["nodes-2"] != nil)

@@ -75,8 +75,8 @@ import Testing
         let marker = try ClusterLayout(clusterName: Fleet.cluster).rolloutMarker()
         await world.fleet.require(available: 3)
         #expect(await world.run("\(Self.roll) --reboot --yes --drain-timeout 3s").code == 1)
-        #expect(await world.bench.store.read(marker) != nil)
+        #expect(try await world.bench.store.read(marker) != nil)
         try await world.succeed("\(Self.roll) --abort --yes")
-        #expect(await world.bench.store.read(marker) == nil)
+        #expect(try await world.bench.store.read(marker) == nil)
     }
 }

@@ -215,7 +215,7 @@ import Turns
         // The first operator is alive, and so renews the lease while the second waits.
         other.clock = TestClock { [bench = world.bench] _ in
             guard let key = try? ClusterLayout(clusterName: Fleet.cluster).rollout(),
-                let object = await bench.store.read(key)
+                let object = try await bench.store.read(key)
             else { return }
             _ = try? await bench.store.write(object.bytes, to: key, when: .always)
         }
@@ -380,7 +380,7 @@ import Turns
         let world = try await stuckSurge()
         try await world.succeed("\(Self.roll) --yes")
         await world.fleet.clearLog()
-        await world.bench.store.remove(try ClusterLayout(clusterName: Fleet.cluster).addresses(), when: .always)
+        try await world.bench.store.remove(try ClusterLayout(clusterName: Fleet.cluster).addresses(), when: .always)
         let dead = try await RolloutLease(of: Fleet.cluster, in: world.bench.repository, world) { _ in }
         try await dead.change { ($0.turns["nodes-1"], $0.leaving) = (.init(step: .launching), ["nodes-1b"]) }
         try await world.succeed("\(Self.reconcile) --yes")

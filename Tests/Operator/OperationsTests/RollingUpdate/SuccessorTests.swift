@@ -38,7 +38,7 @@ import Testing
         bench.fileRepository.lacking = ["/kopslite/"]
         try await bench.succeed("create cluster demo.example.com --yes")
         for key in try await bench.store.list(StoreKey("demo.example.com/agents")) {
-            await bench.store.remove(key, when: .always)
+            try await bench.store.remove(key, when: .always)
         }
         let before = await bench.cloud.log
         let result = await bench.run("rolling-update cluster demo.example.com --force --cloudonly --yes")

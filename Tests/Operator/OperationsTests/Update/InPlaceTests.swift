@@ -63,7 +63,7 @@ import Testing
         try await bench.edit("all", "      name: c\n", "      name: d\n")
         for name in EtcdClusterConfig.names where isRecordLost {
             let key = try ClusterLayout(clusterName: EtcdScene.cluster).etcdRegister(name, Slot.record.path)
-            await bench.store.remove(key, when: .always)
+            try await bench.store.remove(key, when: .always)
         }
         let refused = await bench.run("update cluster demo.example.com --yes")
         let reason = isRecordLost ? "has lost the list of members" : "but d is declared for it"

@@ -61,7 +61,7 @@ import Testing
         let scene = try await EtcdScene()
         for name in ["b", "c"] {
             let key = try StoreKey("\(EtcdScene.cluster)/spec/instancegroups/control-plane-local-\(name).json")
-            await scene.bench.store.remove(key, when: .always)
+            try await scene.bench.store.remove(key, when: .always)
         }
         let lost = await scene.bench.run("update cluster demo.example.com --yes")
         #expect(lost.code == 1 && lost.notes.contains("instance group control-plane-local-b"), "\(lost.text)")

@@ -67,7 +67,7 @@ import Testing
         var scene = try await EtcdScene()
         for etcd in EtcdClusterConfig.names where isRecordLost {
             let key = try ClusterLayout(clusterName: Self.name).etcdRegister(etcd, Slot.record.path)
-            await scene.bench.store.remove(key, when: .always)
+            try await scene.bench.store.remove(key, when: .always)
         }
         try await resize(EtcdScene.controlPlanes, to: 0, in: scene)
         let file = try await scene.bench.succeed("get cluster \(Self.name) -o yaml")

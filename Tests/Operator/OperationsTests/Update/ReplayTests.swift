@@ -37,7 +37,7 @@ import Testing
         let key = try ClusterLayout(clusterName: name).secret("file-login", for: .node)
         var old: [UInt8] = []
         for text in ["revoked", "current"] {
-            old = await bench.store.read(key)?.bytes ?? []
+            old = try await bench.store.read(key)?.bytes ?? []
             bench.files["secret"] = text
             for line in ["create secret login -f secret --name \(name) --force", update] {
                 try await bench.succeed(line)
@@ -45,7 +45,7 @@ import Testing
         }
         try await bench.store.write(old, to: key, when: .always)
         #expect(await bench.run(rotation).notes.contains("was written before generation 3"))
-        #expect(await bench.store.read(key)?.bytes == old)
+        #expect(try await bench.store.read(key)?.bytes == old)
     }
 
     @Test(arguments: ["nodes-1", TestMachine.name])

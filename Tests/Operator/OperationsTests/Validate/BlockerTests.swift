@@ -40,24 +40,6 @@ import Testing
         }
     }
 
-    private struct FailingStore: StateStore {
-        let base: any StateStore
-        let unreadable: StoreKey
-        var url: String { base.url }
-
-        func read(_ key: StoreKey) async throws -> StoredObject? {
-            guard key != unreadable else { throw StoreError.unavailable(url: url, reason: "no answer") }
-            return try await base.read(key)
-        }
-        func list(_ prefix: StoreKey) async throws -> [StoreKey] { try await base.list(prefix) }
-        func write(_ bytes: [UInt8], to key: StoreKey, when condition: WriteCondition) async throws -> ObjectVersion {
-            try await base.write(bytes, to: key, when: condition)
-        }
-        func remove(_ key: StoreKey, when condition: WriteCondition) async throws {
-            try await base.remove(key, when: condition)
-        }
-    }
-
     private static let webhook: JSONValue = [
         "metadata": ["name": "policy"],
         "webhooks": [["name": "check.example.com", "clientConfig": ["service": ["namespace": "n", "name": "s"]]]],
@@ -115,7 +97,10 @@ import Testing
             try await bench.succeed("update cluster \(name) --yes")
         }
         try await bench.store.write([], to: layout.object("nodes/nodes.json", in: 2), when: .always)
-        let store = FailingStore(base: bench.store, unreadable: try layout.manifest(1))
+        let (unreadable, silence) = (
+            try layout.manifest(1), StoreError.unavailable(url: bench.store.url, reason: "no answer")
+        )
+        let store = HookedStore(base: bench.store, before: { if $0.key == unreadable { throw silence } })
         let repository = ClusterRepository(store: store, keyringDirectory: nil)
         let audit = StoreAudit(of: try await bench.repository.resolved(name), in: repository, isWhole: true)
         let text = try await audit.findings(beside: ClusterObservation(taken: bench.now)).problems.joined()

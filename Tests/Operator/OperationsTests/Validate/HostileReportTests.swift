@@ -47,30 +47,21 @@ import Testing
     }
 
     /// A bucket in which the worker's reports and its group's spec cannot be read.
-    private struct RefusingStore: StateStore {
-        let base: any StateStore
-        let code: String
-        var url: String { base.url }
-
-        func read(_ key: StoreKey) async throws -> StoredObject? {
-            guard key.parts.contains("nodes-1") || key.parts.last == "nodes.json" && key.parts[1] == "spec" else {
-                return try await base.read(key)
-            }
-            throw StoreError.refused(StoreRefusal(code: code, url: url, reason: "\(key)", hint: ""))
+    private func refusing(_ store: TestStore, with code: String) -> HookedStore {
+        var bucket = HookedStore(base: store)
+        bucket.before = { request in
+            let parts = request.key.parts
+            guard request.kind == .read, parts.contains("nodes-1") || parts.last == "nodes.json" && parts[1] == "spec"
+            else { return }
+            throw StoreError.refused(StoreRefusal(code: code, url: store.url, reason: "\(request.key)", hint: ""))
         }
-        func list(_ prefix: StoreKey) async throws -> [StoreKey] { try await base.list(prefix) }
-        func write(_ bytes: [UInt8], to key: StoreKey, when condition: WriteCondition) async throws -> ObjectVersion {
-            try await base.write(bytes, to: key, when: condition)
-        }
-        func remove(_ key: StoreKey, when condition: WriteCondition) async throws {
-            try await base.remove(key, when: condition)
-        }
+        return bucket
     }
 
     @Test func aReportThatIsTooLargeIsOnlyDamaged() async throws {
         let bench = try await Bench.withGeneration()
         try await bench.report(.sample("nodes-1", .converged))
-        let bucket = RefusingStore(base: bench.store, code: "object-too-large")
+        let bucket = refusing(bench.store, with: "object-too-large")
         let store = ClusterRepository(store: bucket, keyringDirectory: bench.keyringDirectory).store
         let board = try await StatusBoard.read(of: "demo.example.com", in: store)
         #expect(board.damaged == ["demo.example.com/status/nodes-1/nodeup.json"])
@@ -81,7 +72,7 @@ import Testing
     @Test func aRefusedReportIsOnlyDamagedIfOthersCanBeRead() async throws {
         let bench = try await Bench.withGeneration()
         try await bench.report(.sample("nodes-1", .converged))
-        let bucket = RefusingStore(base: bench.store, code: "store-denied")
+        let bucket = refusing(bench.store, with: "store-denied")
         let store = ClusterRepository(store: bucket, keyringDirectory: bench.keyringDirectory).store
         await #expect(throws: StoreError.self) { try await StatusBoard.read(of: "demo.example.com", in: store) }
         try await bench.report(.sample("nodes-2", .converged))

@@ -17,7 +17,7 @@ import Testing
     private let layout = ClusterLayout(clusterName: "demo.example.com")
 
     private func replace(_ old: String, by new: String, at key: StoreKey, in bench: Bench) async throws {
-        let text = String(decoding: await bench.store.read(key)?.bytes ?? [], as: UTF8.self)
+        let text = String(decoding: try await bench.store.read(key)?.bytes ?? [], as: UTF8.self)
         try #require(text.contains(old))
         try await bench.store.write(Array(text.replacing(old, with: new).utf8), to: key, when: .always)
     }
@@ -59,7 +59,7 @@ import Testing
             let key = try StoreKey("\(name)/\(path)")
             try await bench.store.write(bytes, to: key, when: .absent)
             await expectRefusal(update, naming: path, in: bench)
-            await bench.store.remove(key, when: .always)
+            try await bench.store.remove(key, when: .always)
         }
     }
 
@@ -85,7 +85,7 @@ import Testing
     @Test("history is verified with the keyring, not with the keys in the store")
     func forgedHistory() async throws {
         let bench = try await Bench.withGeneration()
-        await bench.store.remove(try layout.head(), when: .always)
+        try await bench.store.remove(try layout.head(), when: .always)
         try await bench.publish(generations: 2)
         for line in ["log \(name)", "diff --name \(name)", "revert 2 --name \(name) --yes"] {
             await expectRefusal(line, naming: "but the trusted keys are", in: bench)
@@ -100,10 +100,10 @@ import Testing
             "create secret login -f secret --name \(name)", try layout.secret("deleted-login", for: .admin)
         )
         for line in [create, "delete secret login --name \(name) --yes"] { try await bench.succeed(line) }
-        let note = await bench.store.read(place)?.bytes ?? []
+        let note = try await bench.store.read(place)?.bytes ?? []
         for line in [create, update] { try await bench.succeed(line) }
         try await bench.store.write(note, to: place, when: .always)
-        await bench.store.remove(try layout.secret("file-login", for: .node), when: .always)
+        try await bench.store.remove(try layout.secret("file-login", for: .node), when: .always)
         await expectRefusal(update, naming: "has lost the secret login", in: bench)
     }
 
@@ -116,7 +116,7 @@ import Testing
         ] {
             try await bench.succeed(line)
         }
-        await bench.store.remove(try layout.object("nodes/nodes.json", in: 3), when: .always)
+        try await bench.store.remove(try layout.object("nodes/nodes.json", in: 3), when: .always)
         let said = await bench.run("validate cluster \(name)").output
         #expect(said.contains("generation 3 is missing") && !said.contains("file-login"))
         try await bench.succeed(update)
@@ -127,7 +127,7 @@ import Testing
         var bench = try await Bench.withGeneration()
         bench.fileRepository.replaced = "kubelet"
         await expectRefusal(update, naming: "amd64/kubelet has changed in the file repository", in: bench)
-        await bench.store.remove(try layout.object("nodes/nodes.json", in: 1), when: .always)
+        try await bench.store.remove(try layout.object("nodes/nodes.json", in: 1), when: .always)
         for line in [update, "get assets \(name)"] { await expectRefusal(line, naming: "has changed", in: bench) }
         #expect(
             try await bench.obey(update).map { $0.hasPrefix("\(update) --accept-new-digests --expect-digests ") } == [

@@ -23,7 +23,7 @@ import Testing
         let key = try await bench.repository.currentKeyring(of: name).key(of: .controlPlane)
         let endpoints = try APIEndpoints(store: bench.store, layout: layout)
         let record = EndpointRecord(address: "10.64.0.2", port: 443, updated: bench.now)
-        await bench.store.remove(try StoreKey("\(name)/\(path)"), when: .always)
+        try await bench.store.remove(try StoreKey("\(name)/\(path)"), when: .always)
         try await endpoints.publish(record, of: "forged")
         #expect(try await authentic(in: bench) == [])
         try await endpoints.publish(key.signing(record, of: TestMachine.name), of: TestMachine.name)
@@ -41,7 +41,7 @@ import Testing
 
     /// Withholds the head, and puts a shared address into what is left of the first generation.
     private func forge(apiAddress: String, in bench: Bench) async throws {
-        await bench.store.remove(try StoreKey("\(name)/head"), when: .always)
+        try await bench.store.remove(try StoreKey("\(name)/head"), when: .always)
         let key = try StoreKey("\(name)/generations/1/objects/nodes/nodes.json")
         let objects = await bench.store.objects
         let object = try #require(objects[key])

@@ -50,7 +50,7 @@ import Testing
             let key = try layout.instanceGroup("more")
             try await bench.succeed("create ig more --name \(name)")
             let spec = try #require(await bench.store.read(key))
-            await bench.store.remove(key, when: .always)
+            try await bench.store.remove(key, when: .always)
             #expect(await findings(bench).joined().contains("\(key) was there earlier"))
 
             try await bench.store.write(spec.bytes, to: key, when: .always)
@@ -136,7 +136,7 @@ import Testing
             await bench.store.restore(objects)
             #expect(await bench.run("update cluster \(name) --yes").code == 1)
             try await bench.succeed("\(remedy) --name \(name) --yes")
-            #expect(await bench.store.read(key) == nil)
+            #expect(try await bench.store.read(key) == nil)
         }
     }
 
@@ -222,7 +222,7 @@ import Testing
     @Test func aLostGroupHidesNoOtherFinding() async throws {
         let bench = try await Bench.withGeneration()
         for key in try [layout.instanceGroup("nodes"), layout.endpoints()] {
-            await bench.store.remove(key, when: .always)
+            try await bench.store.remove(key, when: .always)
         }
         let result = await bench.run("validate cluster \(name)")
         #expect(result.code == 2 && result.text.contains("spec of instance group nodes"), "\(result.text)")

@@ -19,7 +19,7 @@ import Testing
         try await Bench.withOwnKeyring { bench in
             let old = try await makeHistory(&bench)
             // The generation is then rendered a second time.
-            if hasSomethingToCreate { await bench.store.remove(try layout.endpoints(), when: .always) }
+            if hasSomethingToCreate { try await bench.store.remove(try layout.endpoints(), when: .always) }
             try await attack("\(command) \(name) --yes", on: bench, with: old)
         }
     }
@@ -120,7 +120,7 @@ import Testing
         try await bench.succeed(secret, "set cluster \(name) spec.kubelet.maxPods=77", update)
         try await bench.succeed("create ig draft --name \(name) --edit=false")
         let old = await bench.store.objects
-        await bench.store.remove(try layout.instanceGroup("draft"), when: .always)
+        try await bench.store.remove(try layout.instanceGroup("draft"), when: .always)
         try await bench.succeed(secret, "set cluster \(name) spec.kubelet.maxPods=88", update)
         let file = try await bench.succeed("get cluster \(name) -o yaml")
         bench.files["cluster.yaml"] = file
