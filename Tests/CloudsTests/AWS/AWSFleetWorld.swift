@@ -62,7 +62,7 @@ struct AWSFleetWorld: World {
     }
     func agent(named name: String) -> [UInt8]? { bench.agent(named: name) }
     func cloud(named name: String) -> any Cloud { TestCloud() }
-    func kubeAPI(of cluster: ResolvedCluster, in repository: ClusterRepository) -> any KubernetesAPI { fleet }
+    func kubeAPI(of cluster: ResolvedCluster, in repository: ClusterRepository) -> any KubernetesAPI { fleet.api }
 
     func run(_ line: String) async -> Bench.Result {
         let transcript = Transcript()

@@ -128,7 +128,9 @@ struct CloudWorld: World {
     }
     func agent(named name: String) -> [UInt8]? { Array(name.utf8) }
     func cloud(named name: String) -> any Cloud { TestCloud() }
-    func kubeAPI(of cluster: ResolvedCluster, in repository: ClusterRepository) -> any KubernetesAPI { fleet ?? kube }
+    func kubeAPI(of cluster: ResolvedCluster, in repository: ClusterRepository) -> any KubernetesAPI {
+        fleet?.api ?? kube
+    }
 
     /// Runs a command, and returns its output; throws with all that it has printed if it fails.
     @discardableResult

@@ -17,9 +17,7 @@ import Testing
             "claimRef": ["namespace": "shop", "name": "data"], "local": ["path": "/opt/claims/orders"],
             "nodeAffinity": ["required": ["nodeSelectorTerms": [term]]],
         ]
-        bench.kube.others["/api/v1/persistentvolumes"] = [["metadata": ["name": "pvc-1"], "spec": spec]]
-        bench.kube.others["/api/v1/nodes"] = []
-        bench.kube.others["/apis/storage.k8s.io/v1/storageclasses"] = []
+        bench.kube["persistentvolumes"] = [["metadata": ["name": "pvc-1"], "spec": spec]]
         for option in ["", "--yes"] {
             let result = await bench.run("\(Self.delete) rack2 \(option)")
             #expect(result.code == 0 && result.notes.contains("stays in /opt/claims/orders"), "\(result.text)")

@@ -228,13 +228,14 @@ import Testing
     func deletedMachine() async throws {
         var bench = try await Bench.withMetal()
         try await bench.exportJoin()
-        bench.kube.nodes = [
-            ["metadata": ["name": "nodes-1"], "status": ["conditions": [["type": "Ready", "status": "True"]]]]
-        ]
+        let node = TestKube.readyNode("nodes-1")
+        bench.kube.nodes = [node]
         let complaint = "node \"nodes-1\" is not an enrolled machine"
         #expect(await !bench.run("validate cluster demo.example.com").text.contains(complaint))
         try await bench.succeed("delete instance nodes-1 --name demo.example.com --yes")
         #expect(try await bench.exportJoin("--instance-group nodes --host 10.0.0.8").boot.instance == "nodes-2")
+        // Its kubelet still runs, and registers it again.
+        bench.kube.nodes = [node]
         #expect(await bench.run("validate cluster demo.example.com").text.contains(complaint))
     }
 

@@ -112,6 +112,7 @@ struct AWSBench: World {
     let endpoint: String
     let wire = AWSWire()
     var store = MemoryStore(url: "s3://state/team")
+    let kube = TestKube()
     let clock: any Clock<Duration> = TestClock()
     let shell: any RemoteShell = TestShell()
     let author = "test@host"
@@ -132,7 +133,7 @@ struct AWSBench: World {
     func store(at url: String, credentialsFile: String?) -> any StateStore { store }
     func agent(named name: String) -> [UInt8]? { Array(name.utf8) }
     func cloud(named name: String) -> any Cloud { TestCloud() }
-    func kubeAPI(of cluster: ResolvedCluster, in repository: ClusterRepository) -> any KubernetesAPI { TestKube() }
+    func kubeAPI(of cluster: ResolvedCluster, in repository: ClusterRepository) -> any KubernetesAPI { kube }
 
     /// Runs a test with a server of its own.
     static func run(_ body: @Sendable (AWSBench) async throws -> Void) async throws {

@@ -14,13 +14,12 @@ import Testing
 
 @testable import ClusterState
 @testable import LocalProvider
-@testable import TurnTesting
 
 /// Simulated machines with their agents, and the Kubernetes on them; time passes in ticks.
 ///
 /// It runs a deployment with a disruption budget, and records an issue for whatever would hurt it or etcd.
-/// As in Kubernetes, an evicted pod takes time to end, a dead kubelet never confirms that, and what does not exist is refused.
-actor Fleet: MachineControl, KubernetesAPI {
+/// As in Kubernetes, an evicted pod takes time to end, and a dead kubelet never confirms that.
+actor Fleet: MachineControl {
     struct Killed: Error {}
 
     struct Machine {
@@ -67,16 +66,11 @@ actor Fleet: MachineControl, KubernetesAPI {
     static let cluster = "demo.example.com"
     static let bootTicks = 3
     nonisolated let name = "local"
-    nonisolated let leases = FakeTurnAPI()
+    nonisolated let api = TestKube()
     private let repository: ClusterRepository
     private let now: Date
     private(set) var machines: [String: Machine] = [:]
-    private(set) var nodes: [String: Node] = [:]
-    /// The nodes of the deployment's pods; `nil` for a pod that is not running yet.
-    private(set) var pods: [String?] = [nil, nil, nil]
-    /// The nodes of the evicted pods that have yet to end.
-    private var terminating: [String] = []
-    private var minAvailable = 2
+    private var replicas = 3
     /// What has been done to machines, such as `delete nodes-1`.
     private(set) var log: [String] = []
     private(set) var ticks = 0
@@ -95,29 +89,33 @@ actor Fleet: MachineControl, KubernetesAPI {
     private var silentPath: String?
     private var boots = 0
     private var followed: Int?
-    private var system: TestSystem?
     private var outage: Outage?
     private var struck: Set<String> = []
     /// Whether the test has asked for machines to be deleted under their pods.
     private var allowsUndrained = false
-    private var volumes: [JSONValue] = []
-    private var storageClasses: [JSONValue] = []
-    private var services: [JSONValue] = []
     /// What protokube's live check finds.
     private var survey = JSONValue.null
 
-    init(_ repository: ClusterRepository, now: Date) { (self.repository, self.now) = (repository, now) }
+    init(_ repository: ClusterRepository, now: Date) {
+        (self.repository, self.now) = (repository, now)
+        var hooks = TestKube.Hooks()
+        hooks.before = { [weak self] in try await self?.admit($0) }
+        hooks.after = { [weak self] in await self?.notice($0) }
+        hooks.proxy = { [weak self] in $0.hasSuffix("/proxy/control-planes") ? await self?.survey ?? .null : .null }
+        hooks.text = { "served at \($0)\n" }
+        api.hooks = hooks
+        api.require(available: 2, withLabel: "app", "web")
+    }
 
     // MARK: Tests' controls
 
     func kill(after changes: Int) { (changesLeft, isKilled) = (changes, false) }
-    func addBalancer() { services = [["spec": ["type": "LoadBalancer"]]] }
-    func require(available: Int) { minAvailable = available }
-    func edit(_ node: String, _ body: (inout Node) -> Void) { body(&nodes[node, default: Node()]) }
+    func addBalancer() { api["services"] = [["spec": ["type": "LoadBalancer"]]] }
+    func require(available: Int) { api.require(available: available, withLabel: "app", "web") }
     func pretend(_ machine: String, hasImage image: String) { machines[machine]?.found.launchDigest[.image] = image }
-    func pretend(system: TestSystem?) { self.system = system }
-    func pretend(volumes: [JSONValue]) { self.volumes = volumes }
-    func pretend(storageClasses: [JSONValue]) { self.storageClasses = storageClasses }
+    func pretend(system: TestSystem?) { api.system = system }
+    func pretend(volumes: [JSONValue]) { api["persistentvolumes"] = volumes }
+    func pretend(storageClasses: [JSONValue]) { api["storageclasses"] = storageClasses }
     func pretend(outage: Outage?) { (self.outage, struck) = (outage, []) }
     func allowUndrainedDeletion() { allowsUndrained = true }
     /// Ends a machine's kubelet for good, while the cloud calls it running.
@@ -128,10 +126,13 @@ actor Fleet: MachineControl, KubernetesAPI {
     /// Has the pods scheduled anew once all machines that have been launched are ready.
     func spreadPods() async throws {
         for _ in 0...Self.bootTicks { try await tick() }
-        pods = pods.map { _ in nil }
+        api.edit("pods") { $0.removeAll(where: \.isLivePod) }
         try await tick()
     }
-    func removePods() { pods = [] }
+    func removePods() {
+        replicas = 0
+        api.edit("pods") { $0.removeAll(where: \.isLivePod) }
+    }
     func clearLog() { log = [] }
 
     /// Stops the machines that are on trial, which then report no verdict.
@@ -155,13 +156,19 @@ actor Fleet: MachineControl, KubernetesAPI {
     }
 
     /// Every request to the API passes here.
-    private func admit(_ method: String, _ path: String) throws {
+    private func admit(_ request: TestKube.Request) throws {
+        let (method, path) = (request.method, request.path)
         try admit(isChange: method != "GET")
         switch outage {
         case .away: throw FetchError(.transient, code: "refused", "\(method) \(path): connection refused")
         case .once(let status) where struck.insert(method + path).inserted:
-            throw KubeError(code: status, reason: "", message: "\(method) \(path): status \(status)")
+            throw request.refusal(status, "", "status \(status)")
         default: break
+        }
+        if method == "GET", path == silentPath { throw Failure(.transient, code: "timeout", "no answer") }
+        #expect(TestKube.serves(path) || path == "/metrics", "the API has no path \(path)")
+        for node in api.nodes where node.isReady != isReady(node.objectName, Node(node)) {
+            edit(node.objectName) { _ in }
         }
     }
 
@@ -175,7 +182,8 @@ actor Fleet: MachineControl, KubernetesAPI {
     func tick() async throws {
         ticks += 1
         advanceTrials()
-        terminating.removeAll { machines[$0]?.isDead != true }
+        let dead = Set(machines.filter(\.value.isDead).keys)
+        api.edit("pods") { $0.removeAll { !$0.isLivePod && !dead.contains($0.podNode ?? "") } }
         for (name, node) in nodes
         where node.annotations[NodeAnnotation.reboot]?.string == "\(machines[name]?.boot ?? -1)" { reboot(name) }
         for (name, machine) in machines.sorted(by: { $0.key < $1.key }) {
@@ -183,10 +191,7 @@ actor Fleet: MachineControl, KubernetesAPI {
             machines[name]?.run = run.ticks > 1 ? (run.ticks - 1, run.isAttended) : nil
             if run.ticks == 1 { try await nodeup(on: name, isAttended: run.isAttended) }
         }
-        let free = nodes.filter { !$1.isCordoned && machines[$0]?.isReady == true && machines[$0]?.found.role == .node }
-        for index in pods.indices where pods[index] == nil {
-            pods[index] = free.keys.sorted().min { a, b in pods.count { $0 == a } < pods.count { $0 == b } }
-        }
+        schedule()
     }
 
     private func advanceTrials() {
@@ -243,8 +248,9 @@ actor Fleet: MachineControl, KubernetesAPI {
         if machine.found.role == .node, machine.config != config || nodes[name]?.boot != machine.boot {
             machines[name]?.trialLeft = trials.ticks
         }
-        if nodes[name]?.boot != machine.boot { nodes[name]?.needsReboot = false }
-        nodes[name, default: Node()].boot = machine.boot
+        edit(name) { node in
+            if node.boot != machine.boot { (node.boot, node.needsReboot) = (machine.boot, false) }
+        }
         for agent in machine.found.role == .node ? ["nodeup"] : ["nodeup", "protokube"] {
             let failure = isBroken ? AgentFailure(code: "kubelet-unhealthy", message: "kubelet exits") : nil
             var status = AgentStatus.sample(name, isBroken ? .failed : .converged, agent: agent, failure: failure)
@@ -328,9 +334,9 @@ actor Fleet: MachineControl, KubernetesAPI {
     private func destroy(_ name: String) {
         if isAnotherOnTrial(than: name) { disturbedEarly.append(name) }
         let works = machines[name].map { !$0.isDead && $0.found.state == "running" } ?? false
-        #expect(allowsUndrained || !works || !(pods + terminating).contains(name), "\(name) was deleted under its pods")
-        pods = pods.map { $0 == name ? nil : $0 }
-        terminating.removeAll { $0 == name }
+        let isUsed = webPods.contains { $0.podNode == name }
+        #expect(allowsUndrained || !works || !isUsed, "\(name) was deleted under its pods")
+        api.edit("pods") { $0.removeAll { $0.podNode == name } }
         if machines.removeValue(forKey: name)?.found.role == .controlPlane {
             let others = machines.values.filter { $0.found.role == .controlPlane }
             #expect(others.count != 1 && others.allSatisfy(\.isReady), "\(name) was needed for the quorum")
@@ -352,107 +358,92 @@ actor Fleet: MachineControl, KubernetesAPI {
 
     // MARK: Kubernetes
 
-    func get(_ path: String) throws -> JSONValue {
-        try admit("GET", path)
-        if path == silentPath { throw Failure(.transient, code: "timeout", "no answer") }
-        if TestSystem.serves(path) { return (system ?? TestSystem(nodes: nodes.keys.sorted())).list(at: path) }
-        if path == "/api/v1/persistentvolumes" { return ["items": .array(volumes)] }
-        if path == "/apis/storage.k8s.io/v1/storageclasses" { return ["items": .array(storageClasses)] }
-        if let name = path.split(separator: "/api/v1/nodes?fieldSelector=metadata.name%3D").first, name != path {
-            return ["items": .array(nodes.keys.filter { $0 == name }.map(node))]
-        }
-        if path == "/api/v1/services" { return ["items": .array(services)] }
-        if path == "/version" { return ["gitVersion": "v1.20.2"] }
-        if path == "/api/v1/nodes" { return ["items": .array(nodes.keys.sorted().map(node))] }
-        if path.contains("/kube-system/leases/") { return try leases.object(at: path) ?? .null }
-        if path.hasSuffix("/proxy/control-planes") { return survey }
-        if path.hasPrefix("/api/v1/nodes?labelSelector") {
-            return ["items": .array(nodes.keys.sorted().map(node).filter(\.isControlPlane))]
-        }
-        if path.hasPrefix("/api/v1/nodes/") { return node(String(path.dropFirst(14))) }
-        guard let name = path.split(separator: "nodeName%3D").dropFirst().first else {
-            guard Self.emptyLists.contains(where: { path.prefix { $0 != "?" }.hasSuffix("/\($0)") }) else {
-                Issue.record("the API has no path \(path)")
-                return .null
-            }
-            return ["items": []]
-        }
-        let ending = terminating.filter { $0 == name }.map { _ -> JSONValue in
-            ["metadata": ["name": "web-old", "namespace": "default", "deletionTimestamp": "2023-11-14T22:13:20Z"]]
-        }
-        let own = pods.indices.filter { pods[$0] == String(name) }.map { index -> JSONValue in
-            ["metadata": ["name": .string("web-\(index)"), "namespace": "default"]]
-        }
-        let daemon: JSONValue = ["metadata": ["name": "agent", "ownerReferences": [["kind": "DaemonSet"]]]]
-        return ["items": .array(own + ending + [daemon])]
+    var nodes: [String: Node] { Dictionary(uniqueKeysWithValues: api.nodes.map { ($0.objectName, Node($0)) }) }
+
+    /// The nodes of the deployment's pods; `nil` for a pod that is not running yet.
+    var pods: [String?] {
+        let live = webPods.filter(\.isLivePod)
+        return (0..<replicas).map { index in live.first { $0.objectName.hasPrefix("web-\(index)") }?.podNode }
     }
 
-    /// The kinds of which the cluster has no object.
-    private static let emptyLists = [
-        "apiservices", "configmaps", "ingresses", "leases", "mutatingwebhookconfigurations", "namespaces",
-        "networkpolicies",
-        "persistentvolumeclaims", "pods", "resourcequotas", "secrets", "validatingadmissionpolicybindings",
-        "validatingwebhookconfigurations",
-        "volumeattachments",
-    ]
+    private var webPods: [JSONValue] { api.pods.filter { $0.objectName.hasPrefix("web-") } }
 
-    func text(at path: String) -> String { "served at \(path)\n" }
+    /// Changes a Node, or registers it.
+    func edit(_ name: String, _ body: (inout Node) -> Void) {
+        api.edit("nodes") { nodes in
+            var node = nodes.first { $0.objectName == name }.map { Node($0) } ?? Node()
+            body(&node)
+            nodes.removeAll { $0.objectName == name }
+            nodes.append(node.object(named: name, isReady: isReady(name, node)))
+            nodes.sort { $0.objectName < $1.objectName }
+        }
+    }
 
     /// As in Kubernetes, the Node of a machine that has just been deleted still says that it is ready.
-    private func node(_ name: String) -> JSONValue {
-        guard let node = nodes[name] else { return .null }
-        let isReady = machines[name].map { $0.isReady || $0.boot != node.boot } ?? true
-        var labels = node.labels
-        if name.hasPrefix("control-plane") { labels["node-role.kubernetes.io/control-plane"] = "" }
-        return [
-            "metadata": ["name": .string(name), "labels": .object(labels), "annotations": .object(node.annotations)],
-            "spec": ["unschedulable": .bool(node.isCordoned)],
-            "status": [
-                "conditions": [
-                    ["type": "Ready", "status": isReady ? "True" : "False"],
-                    ["type": "RebootRequired", "status": node.needsReboot ? "True" : "False"],
-                ],
-                "nodeInfo": ["bootID": .string("\(node.boot)")],
-            ],
-        ]
+    private func isReady(_ name: String, _ node: Node) -> Bool {
+        machines[name].map { $0.isReady || $0.boot != node.boot } ?? true
     }
 
-    func merge(_ patch: JSONValue, into path: String) throws {
-        try admit("PATCH", path)
-        if path.contains("/leases/") { return try leases.patch(path, with: patch) }
-        // The doorbell's ConfigMap.
-        guard path.hasPrefix("/api/v1/nodes/") else { return }
-        let name = String(path.dropFirst(14))
-        guard nodes[name] != nil else { throw KubeError(code: 404, reason: "NotFound", message: "PATCH \(path)") }
-        if let value = patch["spec"]?["unschedulable"] { nodes[name]?.isCordoned = value == .bool(true) }
-        if patch["spec"]?["unschedulable"] == JSONValue.bool(true), isAnotherOnTrial(than: name) {
+    /// Starts the deployment's missing pods, and a DaemonSet's pod on each node.
+    private func schedule() {
+        func start(_ name: String, on node: String, _ metadata: JSONValue) {
+            var pod: JSONValue = ["metadata": metadata, "spec": ["nodeName": .string(node)]]
+            pod["metadata"]?["name"] = .string(name)
+            pod["metadata"]?["namespace"] = "default"
+            api.edit("pods") { $0.append(pod) }
+        }
+        let (nodes, names) = (nodes, Set(api.pods.map(\.objectName)))
+        for node in nodes.keys.sorted() where machines[node] != nil && !names.contains("agent-\(node)") {
+            start("agent-\(node)", on: node, ["ownerReferences": [["kind": "DaemonSet"]]])
+        }
+        let free = nodes.filter { !$1.isCordoned && machines[$0]?.isReady == true && machines[$0]?.found.role == .node }
+        var pods = pods
+        for index in pods.indices where pods[index] == nil {
+            let node = free.keys.sorted().min { a, b in pods.count { $0 == a } < pods.count { $0 == b } }
+            guard let node else { return }
+            pods[index] = node
+            let name = "web-\(index)"
+            start(names.contains(name) ? "\(name)-\(ticks)" : name, on: node, ["labels": ["app": "web"]])
+        }
+    }
+
+    private func notice(_ request: TestKube.Request) {
+        guard request.method == "PATCH", request.path.hasPrefix("/api/v1/nodes/") else { return }
+        let name = String(request.path.trimmingPrefix("/api/v1/nodes/"))
+        if request.body.isCordoned, isAnotherOnTrial(than: name) {
             drainedEarly.append(name)
             if trials.killsAtEarlyDrain { changesLeft = 0 }
         }
-        mostCordoned = max(mostCordoned, nodes.values.count { $0.isCordoned })
-        for (key, value) in patch["metadata"]?["annotations"]?.object ?? [:] {
-            nodes[name]?.annotations[key] = value == .null ? .none : .some(value)
-        }
-        for (key, value) in patch["metadata"]?["labels"]?.object ?? [:] {
-            nodes[name]?.labels[key] = value == .null ? .none : .some(value)
-        }
+        mostCordoned = max(mostCordoned, api.nodes.count { $0.isCordoned })
+    }
+}
+
+extension Fleet.Node {
+    private static let role = "node-role.kubernetes.io/control-plane"
+
+    fileprivate init(_ object: JSONValue) {
+        self.init(
+            boot: object.bootID.flatMap { Int($0) } ?? 0,
+            isCordoned: object.isCordoned,
+            needsReboot: object.needsReboot,
+            annotations: object["metadata"]?["annotations"]?.object ?? [:],
+            labels: (object["metadata"]?["labels"]?.object ?? [:]).filter { $0.key != Self.role }
+        )
     }
 
-    func create(_ object: JSONValue, in path: String) throws {
-        try admit("POST", path)
-        if path.hasSuffix("/leases") { return try leases.post(object, to: path) }
-        let index = try #require(object["metadata"]?["name"]?.string?.last?.wholeNumberValue)
-        guard let node = pods[index] else { throw KubeError(code: 404, reason: "NotFound", message: "POST \(path)") }
-        guard pods.count(where: { $0 != nil }) > minAvailable else {
-            let message = "POST \(path): The disruption budget web needs \(minAvailable) healthy pods"
-            throw KubeError(code: 429, reason: "TooManyRequests", message: message)
-        }
-        pods[index] = nil
-        terminating.append(node)
-    }
-
-    func delete(_ path: String) throws {
-        try admit("DELETE", path)
-        nodes[String(path.dropFirst(14))] = nil
+    fileprivate func object(named name: String, isReady: Bool) -> JSONValue {
+        var labels = labels
+        if name.hasPrefix("control-plane") { labels[Self.role] = "" }
+        return [
+            "metadata": ["name": .string(name), "labels": .object(labels), "annotations": .object(annotations)],
+            "spec": ["unschedulable": .bool(isCordoned)],
+            "status": [
+                "conditions": [
+                    ["type": "Ready", "status": isReady ? "True" : "False"],
+                    ["type": "RebootRequired", "status": needsReboot ? "True" : "False"],
+                ],
+                "nodeInfo": ["bootID": .string("\(boot)")],
+            ],
+        ]
     }
 }

@@ -48,7 +48,7 @@ struct FleetWorld: World {
     func store(at url: String, credentialsFile: String?) -> any StateStore { fleet.mortal(bench.store) }
     func agent(named name: String) -> [UInt8]? { nil }
     func cloud(named name: String) -> any Cloud { fleet }
-    func kubeAPI(of cluster: ResolvedCluster, in repository: ClusterRepository) -> any KubernetesAPI { fleet }
+    func kubeAPI(of cluster: ResolvedCluster, in repository: ClusterRepository) -> any KubernetesAPI { fleet.api }
 
     func run(_ line: String) async -> Bench.Result {
         let transcript = Transcript()

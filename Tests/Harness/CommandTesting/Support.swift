@@ -143,56 +143,6 @@ actor TestCloud: MachineControl {
     func console(of machine: String, of clusterName: String) -> [UInt8] { [] }
 }
 
-/// An API server with fixed answers.
-struct TestKube: KubernetesAPI {
-    var nodes: [JSONValue] = []
-    var pods: [JSONValue] = []
-    /// Other lists, by path.
-    var others: [String: [JSONValue]] = [
-        "/api/v1/configmaps": [], "/api/v1/namespaces": [], "/api/v1/secrets": [], "/api/v1/services": [],
-        "/api/v1/persistentvolumeclaims": [], "/api/v1/persistentvolumes": [],
-        "/apis/networking.k8s.io/v1/networkpolicies": [],
-        "/apis/networking.k8s.io/v1/ingresses": [],
-    ]
-    var leases: [JSONValue] = []
-    /// The paths of deleted objects.
-    var removals = Bench.Recorder()
-    /// What is in `kube-system`; `nil` for all that belongs there, in good health.
-    var system: TestSystem?
-
-    func get(_ path: String) throws -> JSONValue {
-        if TestSystem.serves(path) {
-            let names = nodes.compactMap { $0["metadata"]?["name"]?.string }
-            return (system ?? TestSystem(nodes: names)).list(at: path)
-        }
-        switch path {
-        case "/api/v1/nodes": return ["items": .array(nodes)]
-        case "/api/v1/pods": return ["items": .array(pods)]
-        case "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases": return ["items": .array(leases)]
-        case _ where path.hasPrefix("/api/v1/pods?fieldSelector=spec.nodeName"): return ["items": []]
-        case _ where path.hasPrefix("/api/v1/nodes?labelSelector"): return ["items": []]
-        case _ where path.contains("/kube-system/leases/"): return .null
-        case _
-        where others[path] == nil && ["admissionregistration", "apiservices", "quotas"].contains(where: path.contains):
-            return ["items": []]
-        case _ where path.hasPrefix("/api/v1/nodes/") && !path.contains("/proxy/"):
-            return nodes.first { "/api/v1/nodes/\($0["metadata"]?["name"]?.string ?? "")" == path } ?? .null
-        default:
-            guard let items = others[String(path.prefix { $0 != "?" })] else {
-                throw CommandFailure("no such path \(path)")
-            }
-            return ["items": .array(items)]
-        }
-    }
-
-    func delete(_ path: String) { removals.add(path) }
-    func merge(_ patch: JSONValue, into path: String) {}
-    /// Nobody else ever has the turn.
-    func create(_ object: JSONValue, in path: String) throws {
-        guard path.hasSuffix("/kube-system/leases") else { throw CommandFailure("\(path) is read-only") }
-    }
-}
-
 /// A clock that only advances when somebody sleeps, and runs a closure each time.
 final class TestClock: Clock, Sendable {
     typealias Instant = ContinuousClock.Instant

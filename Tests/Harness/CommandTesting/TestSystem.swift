@@ -22,7 +22,9 @@ struct TestSystem: Sendable {
         }
     }
 
-    static func serves(_ path: String) -> Bool { path.hasPrefix(apps) || path == "/api/v1/namespaces/kube-system/pods" }
+    static func serves(_ path: String) -> Bool {
+        [apps + "deployments", apps + "daemonsets", "/api/v1/namespaces/kube-system/pods"].contains(path)
+    }
 
     func list(at path: String) -> JSONValue {
         let all = path.hasSuffix("/pods") ? pods : path.hasSuffix("/deployments") ? deployments : daemonSets

@@ -65,6 +65,7 @@ struct OptionBench {
         world.environment["TMPDIR"] = home
         world.environment["EDITOR"] = "false"
         world.cloud = TestCloud()
+        world.kube = TestKube()
         world.fileRepository = RepositoryHTTP()
         let shell = TestShell()
         world.shell = shell

@@ -61,5 +61,5 @@ final class FaultyProcess: World, HTTPClient {
     }
     func agent(named name: String) -> [UInt8]? { bench.agent(named: name) }
     func cloud(named name: String) -> any Cloud { bench.cloud(named: name) }
-    func kubeAPI(of cluster: ResolvedCluster, in repository: ClusterRepository) -> any KubernetesAPI { TestKube() }
+    func kubeAPI(of cluster: ResolvedCluster, in repository: ClusterRepository) -> any KubernetesAPI { bench.kube }
 }

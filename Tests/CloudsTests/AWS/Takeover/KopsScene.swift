@@ -164,6 +164,8 @@ struct KopsScene: Sendable {
         }
         func agent(named name: String) -> [UInt8]? { scene.bench.agent(named: name) }
         func cloud(named name: String) -> any Cloud { scene.bench.cloud(named: name) }
-        func kubeAPI(of cluster: ResolvedCluster, in repository: ClusterRepository) -> any KubernetesAPI { TestKube() }
+        func kubeAPI(of cluster: ResolvedCluster, in repository: ClusterRepository) -> any KubernetesAPI {
+            scene.bench.kube
+        }
     }
 }

@@ -109,7 +109,7 @@ struct CatalogueUpdateTests {
                 )
             )
             let generation = try await bench.repository.generations(of: "demo.example.com").current()
-            let survey = try await AddonSurvey(of: generation, in: EmptyKube())
+            let survey = try await AddonSurvey(of: generation, in: TestKube())
             let message = "the add-on flannel is unhealthy: DaemonSet kube-system/kube-flannel-ds does not exist"
             #expect(survey.findings(ofRequired: true).map(\.message) == [message])
             bench.kubeFailure = "no route"
@@ -121,12 +121,5 @@ struct CatalogueUpdateTests {
             try await bench.edit("all", "    flannel: {}", "    kubenet: {}")
             #expect(await bench.run(Self.update).notes.contains("cannot be changed from flannel"))
         }
-    }
-
-    private struct EmptyKube: KubernetesAPI {
-        func get(_ path: String) -> JSONValue { .null }
-        func delete(_ path: String) {}
-        func merge(_ patch: JSONValue, into path: String) {}
-        func create(_ object: JSONValue, in path: String) {}
     }
 }

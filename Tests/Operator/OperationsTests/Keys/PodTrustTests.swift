@@ -61,7 +61,9 @@ import Testing
 
     private func map(_ certificates: String) -> JSONValue {
         [
-            "metadata": ["namespace": "web", "managedFields": [["time": "2023-11-14T10:00:00Z"]]],
+            "metadata": [
+                "namespace": "web", "name": "kube-root-ca.crt", "managedFields": [["time": "2023-11-14T10:00:00Z"]],
+            ],
             "data": ["ca.crt": .string(certificates)],
         ]
     }
@@ -70,15 +72,15 @@ import Testing
     func promoted() async throws {
         var (bench, keyset) = try await bench(KeysetName.kubernetes)
         let promote = "promote keypair kubernetes-ca \(Self.name)"
-        bench.kube.others["/api/v1/namespaces"] = [["metadata": ["name": "web"]]]
-        bench.kube.others["/api/v1/configmaps"] = [map(keyset.pairs[0].certificate)]
+        bench.kube["namespaces"] = [["metadata": ["name": "web"]]]
+        bench.kube["configmaps"] = [map(keyset.pairs[0].certificate)]
         var refused = await bench.run(promote)
         #expect(
             refused.code == 1 && refused.notes.contains("pods in web do not have the certificate of keypair"),
             "\(refused.text)"
         )
 
-        bench.kube.others["/api/v1/configmaps"] = [map(keyset.bundle)]
+        bench.kube["configmaps"] = [map(keyset.bundle)]
         let (old, new) = ("2023-11-14T09:00:00Z", "2023-11-14T11:00:00Z")
         bench.kube.pods = [
             pod("page-7d9f-x", ["kind": "ReplicaSet", "name": "page-7d9f"], started: old, container: old),
@@ -116,12 +118,12 @@ import Testing
         }
         try await follow(bench)
         let distrust = "distrust keypair service-account \(old.id) \(Self.name)"
-        bench.kube.others["/api/v1/secrets"] = [secret("former", by: old), secret("renewed", by: keyset.pairs[1])]
+        bench.kube["secrets"] = [secret("former", by: old), secret("renewed", by: keyset.pairs[1])]
         var refused = await bench.run(distrust)
         #expect(refused.code == 1 && refused.notes.contains("kubectl -n web patch secret former --type=json"))
         #expect(!refused.notes.contains("renewed --type"), "\(refused.text)")
 
-        bench.kube.others["/api/v1/secrets"] = []
+        bench.kube["secrets"] = []
         let time = "2023-11-14T09:00:00Z"
         bench.kube.pods = [pod("page", .null, started: time, container: time)]
         refused = await bench.run(distrust)
@@ -146,6 +148,9 @@ import Testing
     private func secret(_ name: String, by pair: Keyset.Pair) -> JSONValue {
         let head = Data("{\"alg\":\"ES256\",\"kid\":\"\(pair.tokenKeyID ?? "")\"}".utf8).base64EncodedString()
         let token = Data("\(head.prefix { $0 != "=" }).e30.c2ln".utf8).base64EncodedString()
-        return ["metadata": ["namespace": "web", "name": .string(name)], "data": ["token": .string(token)]]
+        return [
+            "metadata": ["namespace": "web", "name": .string(name)], "type": "kubernetes.io/service-account-token",
+            "data": ["token": .string(token)],
+        ]
     }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
 import Core
 import Eviction
+import KubeAPI
 import NodeAPI
 import Operations
 import Testing
@@ -10,21 +12,12 @@ import Testing
 @testable import CommandTesting
 
 @Suite struct NodeDrainTests {
-    /// A ready node with one pod, which accepts every change.
-    private struct OnePod: KubernetesAPI {
-        let pod: JSONValue
-        let graces = Bench.Recorder()
-
-        func get(_ path: String) -> JSONValue {
-            path.hasPrefix("/api/v1/pods")
-                ? ["items": [pod]] : ["status": ["conditions": [["type": "Ready", "status": "True"]]]]
-        }
-
-        func delete(_ path: String) {}
-        func merge(_ patch: JSONValue, into path: String) {}
-        func create(_ object: JSONValue, in path: String) {
-            graces.add(object["deleteOptions"]?["gracePeriodSeconds"] == 0 ? "none" : "the pod's")
-        }
+    /// A ready node with one pod.
+    private func node(with pod: JSONValue) -> TestKube {
+        var pod = pod.setting("spec.nodeName", to: "nodes-1")
+        pod["metadata"]?["name"] = "db-0"
+        pod["metadata"]?["namespace"] = "default"
+        return TestKube(nodes: [TestKube.readyNode("nodes-1")], pods: [pod])
     }
 
     @Test(
@@ -33,12 +26,12 @@ import Testing
         [(nil, false), (30, true), (0, false)] as [(Int?, Bool)]
     )
     func ended(phase: String, deletion: (grace: Int?, isAwaited: Bool)) async throws {
-        var metadata: JSONValue = ["name": "db-0", "namespace": "default"]
+        var metadata: JSONValue = [:]
         if let grace = deletion.grace {
             metadata["deletionTimestamp"] = "2026-01-01T00:00:00Z"
             metadata["deletionGracePeriodSeconds"] = .int(grace)
         }
-        let drain = NodeDrain(api: OnePod(pod: ["metadata": metadata, "status": ["phase": .string(phase)]]))
+        let drain = NodeDrain(api: node(with: ["metadata": metadata, "status": ["phase": .string(phase)]]))
         let reason = try await drain.empty(["nodes-1"], deleting: []).reason
         #expect(reason == (deletion.isAwaited ? "pod default/db-0 on nodes-1 is terminating" : nil))
     }
@@ -65,13 +58,17 @@ import Testing
                         "deletionTimestamp": "2026-01-01T00:00:00Z", "ownerReferences": [["kind": .string(owner)]],
                     ]
                     let spec: JSONValue = ["volumes": [.object(["name": "secret", volume: [:]])]]
-                    let api = OnePod(pod: ["metadata": metadata, "spec": spec, "status": status])
+                    let pod: JSONValue = ["metadata": metadata, "spec": spec, "status": status]
+                    let api = node(with: pod)
                     let isSpent = owner == "ReplicaSet" && volume == "emptyDir" && running == nil
                     #expect(
                         try await (NodeDrain(api: api).empty(["nodes-1"], deleting: []).reason == nil) == isSpent,
-                        "\(api.pod)"
+                        "\(pod)"
                     )
-                    #expect(api.graces.all == (isSpent ? ["none"] : []), "\(api.pod)")
+                    let graces = api.changes.filter { $0.method == "POST" }.map {
+                        $0.body.member(at: "deleteOptions.gracePeriodSeconds")?.wholeNumber
+                    }
+                    #expect(graces == (isSpent ? [0] : []), "\(pod)")
                 }
             }
         }

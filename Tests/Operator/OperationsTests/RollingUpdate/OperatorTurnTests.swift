@@ -23,7 +23,7 @@ struct OperatorTurnTests {
 
     @Test(arguments: [delete, roll]) func noControlPlaneIsDeletedInAnothersTurn(command: String) async throws {
         let world = try await FleetWorld(workers: 1)
-        let turn = ControlPlaneTurn(api: OperatorAPI(api: world.fleet)) { world.now }
+        let turn = ControlPlaneTurn(api: OperatorAPI(api: world.fleet.api)) { world.now }
         #expect(try await turn.take(for: .apiServer, on: Self.machines[1], at: "", change: "new") == nil)
         let result = await world.run(command)
         #expect(result.code == 1 && result.notes.contains("\(Self.machines[1]) has had the turn for a restart"))

@@ -427,7 +427,7 @@ import Turns
         await world.fleet.stop(machine: Self.controlPlanes[2], of: Fleet.cluster)
         try await world.succeed("\(Self.roll) --yes --force --instance-group-roles master")
         #expect(await world.fleet.log.first == "delete \(Self.controlPlanes[2])")
-        try await NodeDrain(api: world.fleet).cordon("nodes-2")
+        try await NodeDrain(api: world.fleet.api).cordon("nodes-2")
         try await world.succeed("\(Self.roll) --yes")
         try await world.expectTidy(workers: 2)
     }
@@ -456,7 +456,7 @@ import Turns
     @Test("reconcile fails on an invalid cluster, also when there is nothing to change")
     func invalid() async throws {
         let world = try await FleetWorld(workers: 2)
-        try await world.fleet.delete("/api/v1/nodes/nodes-1")
+        try await world.fleet.api.delete("/api/v1/nodes/nodes-1")
         let result = await world.run("\(Self.reconcile) --yes --validation-timeout 3s")
         #expect(result.output.hasPrefix("No changes") && result.notes.contains("is not valid"), "\(result.text)")
     }

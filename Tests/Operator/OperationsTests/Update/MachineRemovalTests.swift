@@ -49,7 +49,7 @@ import Testing
         #expect(await scene.bench.store.keys.filter { $0.contains("-b-1") || $0.contains("-c-1") }.isEmpty)
         #expect(try await places[0].reporting() == ["a"])
         #expect(
-            scene.bench.kube.removals.all == [
+            scene.bench.kube.removals == [
                 "/api/v1/nodes/control-plane-local-b-1", "/api/v1/nodes/control-plane-local-c-1",
             ]
         )
@@ -174,6 +174,8 @@ import Testing
         }
         #expect(await delete("b", "").output.contains("etcd main runs without member b"))
         #expect(await delete("b").code == 0)
+        // Its turn runs out, so that only etcd objects from here on.
+        scene.bench.kube["leases"] = []
         let refused = await delete("c")
         #expect(refused.code == 1 && refused.notes.contains("would have no quorum"), "\(refused.text)")
         #expect(refused.notes.contains("create it again with kopslite update cluster demo.example.com --yes"))
@@ -227,7 +229,7 @@ import Testing
         bench.kubeFailure = nil
         bench.kube.nodes = [["metadata": ["name": "nodes-9"]]]
         #expect(await bench.run(line, "--yes").code == 0)
-        #expect(bench.kube.removals.all == ["/api/v1/nodes/nodes-9"])
+        #expect(bench.kube.removals == ["/api/v1/nodes/nodes-9"])
     }
 }
 

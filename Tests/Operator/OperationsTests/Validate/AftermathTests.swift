@@ -13,9 +13,7 @@ import Testing
 /// What `validate` makes of an API that still shows the time before a reboot, a restore or a recovery.
 struct AftermathTests {
     private static let restored = Date(timeIntervalSince1970: 86400)
-    private static let node: JSONValue = [
-        "metadata": ["name": "a"], "status": ["conditions": [["type": "Ready", "status": "True"]]],
-    ]
+    private static let node = TestKube.readyNode("a")
 
     private static func pod(container: String = "old", address: String = "10.0.0.2", node: String = "a") -> JSONValue {
         let started = container == "old" ? "1970-01-01T00:00:00Z" : "1970-01-02T00:00:05Z"
@@ -46,7 +44,7 @@ struct AftermathTests {
         report.started = .distantPast
         report.booted = booted
         observation.board = StatusBoard(reports: [report])
-        var kube = TestKube()
+        let kube = TestKube()
         let labels: JSONValue = [
             "endpointslice.kubernetes.io/managed-by": "endpointslice-controller.k8s.io",
             "kubernetes.io/service-name": "web",
@@ -55,8 +53,12 @@ struct AftermathTests {
             "metadata": ["namespace": "shop", "labels": labels],
             "endpoints": [["addresses": ["10.0.0.2"], "conditions": ["ready": true], "targetRef": ["name": "web"]]],
         ]
-        for version in ["v1", "v1beta1"] { kube.others["/apis/discovery.k8s.io/\(version)/endpointslices"] = [slice] }
-        for path in ["pods", "runningpods/"] { kube.others["/api/v1/nodes/a/proxy/\(path)"] = kubelet }
+        kube["endpointslices"] = [slice]
+        kube.hooks.proxy = { path in
+            guard let kubelet else { throw KubeError(code: 503, reason: "ServiceUnavailable", message: "no route") }
+            return ["pods", "runningpods/"].contains { path == "/api/v1/nodes/a/proxy/\($0)" }
+                ? ["items": .array(kubelet)] : .null
+        }
         let cluster = try SampleSpecs.resolved("")
         return try await StaleStatuses(
             cluster: cluster,
@@ -104,14 +106,17 @@ struct AftermathTests {
             "local": ["path": "/opt/data"], "claimRef": ["namespace": "shop", "name": "data"],
             "nodeAffinity": ["required": ["nodeSelectorTerms": [term]]],
         ]
-        var kube = TestKube()
-        kube.others["/api/v1/persistentvolumes"] = [
+        let kube = TestKube()
+        kube["persistentvolumes"] = [
             ["metadata": ["name": "pvc-1"], "spec": spec, "status": ["phase": "Bound"]]
         ]
         let message =
             #"MountVolume.NewMounter initialization failed for volume "pvc-1" : path "/opt/data" does not exist"#
-        kube.others["/api/v1/events"] = [
-            ["involvedObject": ["namespace": "shop", "name": "web"], "message": .string(message)]
+        kube["events"] = [
+            [
+                "involvedObject": ["namespace": "shop", "name": "web"], "reason": "FailedMount",
+                "message": .string(message),
+            ]
         ]
         var pod = Self.pod()
         if isWaiting { pod["status"] = ["phase": "Pending"] }

@@ -15,24 +15,6 @@ import Testing
 
 /// `validate` names what blocks a cluster, and says what it could not check.
 @Suite struct BlockerTests {
-    private struct Server: KubernetesAPI {
-        /// By the end of their paths.
-        var lists: [String: [JSONValue]]
-        var refusal: String?
-        var forbidden = "nothing"
-
-        func get(_ path: String) throws -> JSONValue {
-            if path.contains(forbidden) { throw KubeError(code: 403, reason: "Forbidden", message: "forbidden") }
-            return lists.first { path.contains($0.key) }.map { ["items": .array($0.value)] } ?? .null
-        }
-        func delete(_ path: String) { Issue.record("\(path) is deleted") }
-        func merge(_ patch: JSONValue, into path: String) throws { try create(patch, in: path) }
-        func create(_ object: JSONValue, in path: String) throws {
-            #expect(path.contains("dryRun=All"))
-            if let refusal { throw KubeError(code: 500, reason: "InternalError", message: refusal) }
-        }
-    }
-
     private struct Addresses: HTTPClient {
         func send(_ request: HTTPRequest) throws -> HTTPResponse {
             guard request.address != "10.0.0.254" else { throw FetchError(.transient, code: "timeout", "no route") }
@@ -45,8 +27,19 @@ import Testing
         "webhooks": [["name": "check.example.com", "clientConfig": ["service": ["namespace": "n", "name": "s"]]]],
     ]
 
-    private func find(_ server: Server) async throws -> ClusterBlockers.Findings {
-        try await ClusterBlockers(cluster: "c", api: server, nodes: [["metadata": ["name": "a"]]]).find()
+    /// Nothing may be written meanwhile.
+    private func find(
+        in kube: TestKube,
+        refusal: String? = nil,
+        forbidden: String = "nothing"
+    ) async throws -> ClusterBlockers.Findings {
+        kube.hooks.before = { request in
+            if request.path.contains(forbidden) { throw request.refusal(403, "Forbidden", "forbidden") }
+            guard request.method != "GET" else { return }
+            #expect(request.method != "DELETE" && request.path.contains("dryRun=All"))
+            if let refusal { throw KubeError(code: 500, reason: "InternalError", message: refusal) }
+        }
+        return try await ClusterBlockers(cluster: "c", api: kube, nodes: [["metadata": ["name": "a"]]]).find()
     }
 
     @Test(arguments: [
@@ -55,7 +48,9 @@ import Testing
         ("validatingadmissionpolicybinding", "ValidatingAdmissionPolicy 'p' with binding 'policy' denied request"),
     ])
     func whatRefusesTheClustersOwnWritesIsAProblem(kind: String, refusal: String) async throws {
-        let found = try await find(Server(lists: [kind: [Self.webhook]], refusal: refusal))
+        let kube = TestKube()
+        kube[kind + "s"] = [Self.webhook]
+        let found = try await find(in: kube, refusal: refusal)
         #expect(found.problems.count == 1 && found.warnings == [])
         #expect(
             found.problems.first?.message.hasSuffix(
@@ -68,14 +63,17 @@ import Testing
         let api: JSONValue = [
             "metadata": ["name": "v1.x"], "status": ["conditions": [["type": "Available", "status": "False"]]],
         ]
-        var server = Server(lists: [
-            "validatingwebhook": [Self.webhook], "apiservices": [api], "resourcequotas": [["metadata": ["name": "q"]]],
-            "events": [["message": "pods is forbidden: exceeded quota: q, requested: pods=1"]],
-        ])
-        #expect(try await find(server).warnings.map(\.name) == ["policy", "v1.x", "q"])
-        #expect(try await find(server).problems == [])
-        server.forbidden = "admissionregistration"
-        #expect(try await find(server).warnings.map(\.name) == ["c", "v1.x", "q"])
+        let (kube, metadata): (TestKube, JSONValue) = (TestKube(), ["name": "q", "namespace": "kube-system"])
+        kube["validatingwebhookconfigurations"] = [Self.webhook]
+        kube["apiservices"] = [api]
+        kube["resourcequotas"] = [["metadata": metadata]]
+        let message: JSONValue = "pods is forbidden: exceeded quota: q, requested: pods=1"
+        kube["events"] = [["metadata": metadata, "reason": "FailedCreate", "message": message]]
+        #expect(try await find(in: kube).warnings.map(\.name) == ["policy", "v1.x", "q"])
+        #expect(try await find(in: kube).problems == [])
+        #expect(
+            try await find(in: kube, forbidden: "admissionregistration").warnings.map(\.name) == ["c", "v1.x", "q"]
+        )
     }
 
     @Test(arguments: ["10.0.0.254", "10.0.0.253"]) func theKubeconfigsAddressIsTriedByItself(

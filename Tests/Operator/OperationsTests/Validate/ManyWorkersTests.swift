@@ -33,9 +33,7 @@ struct ManyWorkersTests {
             )
         }
         bench.cloud = TestCloud(machines: machines)
-        bench.kube.nodes = machines.map {
-            ["metadata": ["name": .string($0.name)], "status": ["conditions": [["type": "Ready", "status": "True"]]]]
-        }
+        bench.kube.nodes = machines.map { TestKube.readyNode($0.name) }
         try await bench.report(.sample(machines[0].name, .converged, agent: "protokube"))
         for machine in machines {
             var report = AgentStatus.sample(machine.name, .converged)

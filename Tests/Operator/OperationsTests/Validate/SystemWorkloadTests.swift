@@ -73,7 +73,7 @@ import Testing
 
     @Test func aDaemonSetIsOnlyMissedOnNodesOfItsArchitecture() async throws {
         let (names, proxy) = (["amd64", "arm64"], "kube-proxy-arm64")
-        var kube = TestKube(system: TestSystem(nodes: names))
+        let kube = TestKube(system: TestSystem(nodes: names))
         kube.nodes = names.map { ["metadata": ["name": .string($0), "labels": ["kubernetes.io/arch": .string($0)]]] }
         kube.system?.daemonSets[proxy] = TestSystem.workload(proxy, app: proxy)
             .setting("spec.template.spec.nodeSelector", to: ["kubernetes.io/arch": "arm64"])
@@ -104,29 +104,17 @@ import Testing
         #expect(!log.contains { $0.hasPrefix("delete") })
     }
 
-    /// A control plane with a DNS replica that stays, and a worker.
-    private struct Guarded: KubernetesAPI {
-        let worker: JSONValue
-        let removals = Bench.Recorder()
-
-        func get(_ path: String) -> JSONValue {
-            let pod = TestSystem.pod("coredns-a", app: "kube-dns", on: "cp")
-            if path.hasPrefix("/api/v1/pods") { return ["items": .array([pod])] }
-            if path == "/api/v1/nodes" { return ["items": .array([worker])] }
-            return ["status": ["conditions": [["type": "Ready", "status": "True"]]]]
-        }
-
-        func delete(_ path: String) { removals.add(path) }
-        func merge(_ patch: JSONValue, into path: String) {}
-        func create(_ object: JSONValue, in path: String) {}
-    }
-
     @Test(arguments: ["dedicated", "node.kubernetes.io/not-ready"])
     func aDrainDeletesDNSOnlyIfNoOtherNodeCouldRunIt(taint: String) async throws {
         let mark: JSONValue = ["key": .string(taint), "effect": "NoSchedule"]
-        let api = Guarded(worker: ["metadata": ["name": "nodes-1"], "spec": ["taints": .array([mark])]])
+        let worker: JSONValue = ["metadata": ["name": "nodes-1"], "spec": ["taints": .array([mark])]]
+        let api = TestKube(
+            nodes: [TestKube.readyNode("cp"), worker],
+            pods: [TestSystem.pod("coredns-a", app: "kube-dns", on: "cp")]
+        )
+        api.require(available: 1, withLabel: "k8s-app", "kube-dns")
         _ = try await NodeDrain(api: api).empty(["cp"], deleting: [])
-        #expect(api.removals.all.count == (taint == "dedicated" ? 1 : 0))
+        #expect(api.removals.count == (taint == "dedicated" ? 1 : 0))
     }
 
     @Test func watchShowsAnErrorBesideAnOlderGenerationAndAnotherAgentsProgress() async throws {

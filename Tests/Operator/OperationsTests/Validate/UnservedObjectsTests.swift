@@ -12,16 +12,13 @@ import Testing
 struct UnservedObjectsTests {
     private func warnings(_ fields: String, age: Double = 0) async throws -> [String: String] {
         let metadata: JSONValue = ["namespace": "shop", "name": "a", "creationTimestamp": "1970-01-01T00:00:00Z"]
-        var kube = TestKube()
-        kube.others = [
-            "/apis/networking.k8s.io/v1/networkpolicies": [["metadata": metadata]],
-            "/api/v1/services": [["metadata": metadata, "spec": ["type": "LoadBalancer"]]],
-            "/api/v1/persistentvolumes": [],
-            "/api/v1/persistentvolumeclaims": [
-                ["metadata": metadata, "spec": ["storageClassName": "local-path"], "status": ["phase": "Pending"]]
-            ],
-            StorageClasses.collection: fields.contains("localPath") ? [["metadata": ["name": "local-path"]]] : [],
+        let kube = TestKube()
+        kube["networkpolicies"] = [["metadata": metadata]]
+        kube["services"] = [["metadata": metadata, "spec": ["type": "LoadBalancer"]]]
+        kube["persistentvolumeclaims"] = [
+            ["metadata": metadata, "spec": ["storageClassName": "local-path"], "status": ["phase": "Pending"]]
         ]
+        kube["storageclasses"] = fields.contains("localPath") ? [["metadata": ["name": "local-path"]]] : []
         let objects = UnservedObjects(
             cluster: try SampleSpecs.resolved(fields),
             api: kube,

@@ -208,9 +208,12 @@ struct ValidateTests {
         var machines = [control, worker]
         for index in machines.indices { machines[index].launched = now.addingTimeInterval(-3) }
         bench.cloud = TestCloud(machines: machines)
-        bench.kube.leases = ["control-plane-local-a-1", "nodes-1"].map { name in
+        bench.kube["leases"] = ["control-plane-local-a-1", "nodes-1"].map { name in
             let time = now.addingTimeInterval(-5).formatted(.iso8601)
-            return ["metadata": ["name": .string(name)], "spec": ["renewTime": .string(time)]]
+            return [
+                "metadata": ["name": .string(name), "namespace": "kube-node-lease"],
+                "spec": ["renewTime": .string(time)],
+            ]
         }
         let result = await bench.run("validate cluster demo.example.com")
         #expect(result.code == 2, "\(result.text)")
@@ -221,11 +224,14 @@ struct ValidateTests {
     func silentKubelet() async throws {
         var bench = try await healthy()
         func lease(_ name: String, _ time: String) -> JSONValue {
-            ["metadata": ["name": .string(name)], "spec": ["renewTime": .string("2031-01-01T00:00:\(time)Z")]]
+            [
+                "metadata": ["name": .string(name), "namespace": "kube-node-lease"],
+                "spec": ["renewTime": .string("2031-01-01T00:00:\(time)Z")],
+            ]
         }
-        bench.kube.leases = [lease("control-plane-local-a-1", "30.123456"), lease("nodes-1", "10.123456")]
+        bench.kube["leases"] = [lease("control-plane-local-a-1", "30.123456"), lease("nodes-1", "10.123456")]
         #expect(await bench.run("validate cluster demo.example.com").code == 0)
-        bench.kube.leases[1] = lease("nodes-1", "00.123456")
+        bench.kube["leases"][1] = lease("nodes-1", "00.123456")
         let result = await bench.run("validate cluster demo.example.com")
         #expect(result.code == 2 && result.output.contains("its kubelet has not reported for 30s"))
     }
@@ -260,7 +266,6 @@ struct ValidateTests {
         for name in ["nodes-2", "nodes-3"] {
             #expect(await bench.run("delete instance \(name) --name demo.example.com --yes").code == 0)
         }
-        bench.kube.nodes.removeLast()
         #expect(await !bench.run("validate cluster demo.example.com").output.contains("LEFTOVERS"))
         #expect(await bench.run("watch cluster demo.example.com --until-converged --timeout 1s").code == 0)
     }

@@ -4,9 +4,10 @@ import KubeAPI
 import Operations
 
 @testable import ClusterState
+@testable import CommandTesting
 
-/// An API server whose pods answer as `probe.sh` does, in a network with some faults.
-actor ProbedCluster: KubernetesAPI {
+/// A cluster whose pods answer as `probe.sh` does, in a network with some faults.
+struct ProbedCluster {
     struct Faults: Sendable {
         /// The line of the findings that replaces `NAME ok`, by the asking node and the name; a peer is named by its node.
         var findings: [String: [String: String]] = [:]
@@ -22,14 +23,36 @@ actor ProbedCluster: KubernetesAPI {
         var before: @Sendable (_ path: String) throws -> Void = { _ in }
     }
 
-    private let nodes: [JSONValue]
+    let kube: TestKube
     private let faults: Faults
-    private(set) var objects: [String: JSONValue] = [:]
-    /// The nodes that have had a pod.
-    private(set) var visited: Set<String> = []
-    private(set) var patched: [String] = []
+    private let visits: Bench.Recorder
 
-    init(nodes: [JSONValue], faults: Faults = Faults()) { (self.nodes, self.faults) = (nodes, faults) }
+    init(nodes: [JSONValue], faults: Faults = Faults()) {
+        (kube, self.faults, visits) = (TestKube(nodes: nodes), faults, Bench.Recorder())
+        let marked: JSONValue = ["annotations": ["storageclass.kubernetes.io/is-default-class": "true"]]
+        if faults.hasStorageClass { kube["storageclasses"] = [["metadata": marked]] }
+        let dns: JSONValue = ["name": "kube-dns", "namespace": "kube-system"]
+        if faults.dnsHasEndpoint {
+            kube["endpoints"] = [["metadata": dns, "subsets": [["addresses": [["ip": "100.96.0.2"]]]]]]
+        }
+        kube.hooks.before = { request in
+            try faults.before(request.path)
+            try Task.checkCancellation()
+        }
+        kube.hooks.complete = { [self] in completed($0) }
+        kube.hooks.text = { [self] in try output(at: $0) }
+    }
+
+    /// The nodes that have had a pod.
+    var visited: Set<String> { Set(visits.all) }
+    var patched: [String] { kube.changes.filter { $0.method == "PATCH" }.map(\.path) }
+
+    /// What the checks have made and not removed.
+    var objects: [JSONValue] {
+        ["namespaces", "networkpolicies", "persistentvolumeclaims", "pods", "serviceaccounts", "services"].flatMap {
+            kube[$0]
+        }
+    }
 
     static func node(_ name: String, group: String = "nodes", zone: String = "a", taint: String? = nil) -> JSONValue {
         let labels: JSONValue = [
@@ -42,55 +65,31 @@ actor ProbedCluster: KubernetesAPI {
         ]
     }
 
-    func get(_ request: String) throws -> JSONValue {
-        try begin(request)
-        let path = String(request.prefix { $0 != "?" })
-        switch path.split(separator: "/").last {
-        case "nodes": return ["items": .array(nodes)]
-        case "kube-dns": return faults.dnsHasEndpoint ? ["subsets": [["addresses": [["ip": "100.96.0.2"]]]]] : [:]
-        case "events": return ["items": [["message": "the last warning"]]]
-        case "storageclasses":
-            let marked: JSONValue = ["annotations": ["storageclass.kubernetes.io/is-default-class": "true"]]
-            return ["items": faults.hasStorageClass ? [["metadata": marked]] : []]
-        default:
-            let items = objects.filter { $0.key == "\(path)/\($0.value.objectName)" }.map(\.value)
-            return objects[path] ?? ["items": .array(items)]
-        }
-    }
-
-    func create(_ object: JSONValue, in path: String) throws {
-        try begin(path)
-        var object = object
+    private func completed(_ new: JSONValue) -> JSONValue {
+        var object = new
         switch object["kind"]?.string {
         case "Namespace": object["status"] = ["phase": "Active"]
         case "Pod": object["status"] = status(of: object)
         case "PersistentVolumeClaim" where faults.bindsClaims:
             object["metadata"]?["uid"] = "1234"
             object["spec"]?["volumeName"] = "pvc-1234"
+            kube["persistentvolumes"] = [["metadata": ["name": "pvc-1234"]]]
         default: break
         }
-        objects["\(path)/\(object.objectName)"] = object
+        let subject = new["metadata"] ?? [:]
+        let event: JSONValue = [
+            "metadata": subject, "involvedObject": subject, "type": "Warning", "message": "the last warning",
+        ]
+        kube.edit("events") { $0.append(event) }
+        return object
     }
 
-    func delete(_ path: String) throws {
-        try begin(path)
-        objects = objects.filter { !$0.key.contains(path.trimmingPrefix("/api/v1")) }
-    }
-
-    func merge(_ patch: JSONValue, into path: String) { patched.append(path) }
-    func exec(_ command: [String], inPod path: String) throws -> String { try log(ofPod: path) }
-
-    func log(ofPod path: String) throws -> String {
-        try begin(path + "/log")
-        guard let pod = objects[path], !faults.unreachableKubelets.contains(pod.podNode ?? "") else {
+    private func output(at path: String) throws -> String {
+        let pod = kube.pods.first { path.contains("/pods/\($0.objectName)/") }
+        guard let pod, !faults.unreachableKubelets.contains(pod.podNode ?? "") else {
             throw KubeError(code: 500, reason: "InternalError", message: "dial tcp: i/o timeout")
         }
         return Self.variable("MARKER", of: pod)
-    }
-
-    private func begin(_ path: String) throws {
-        try faults.before(path)
-        try Task.checkCancellation()
     }
 
     private static func variable(_ name: String, of pod: JSONValue) -> String {
@@ -99,7 +98,7 @@ actor ProbedCluster: KubernetesAPI {
 
     private func status(of pod: JSONValue) -> JSONValue {
         guard let node = pod.podNode else { return faults.bindsClaims ? Self.ended("") : ["phase": "Pending"] }
-        visited.insert(node)
+        visits.add(node)
         if let status = faults.statuses[node] { return status }
         if let role = ["denied", "admitted"].first(where: pod.objectName.hasPrefix) {
             return role == faults.wronged ? Self.ended("policy failed\n", code: 1) : Self.ended("policy ok\n")

@@ -25,10 +25,10 @@ import Testing
     ) async throws -> Checks {
         let checks = await TrafficValidation(
             cluster: try SampleSpecs.resolved(fields, in: cloud),
-            namespace: ProbeNamespace(api: api, world: Bench()),
+            namespace: ProbeNamespace(api: api.kube, world: Bench()),
             options: options
         ).run { _ in }
-        #expect(await api.objects.isEmpty)
+        #expect(api.objects.isEmpty)
         #expect(checks.map(\.kind).filter { $0 != .cleanup } == options.kinds)
         return Dictionary(checks.map { ($0.kind, $0) }) { $1 }
     }
@@ -137,7 +137,7 @@ import Testing
         let taints = ["node-role.kubernetes.io/control-plane", "node.kubernetes.io/unschedulable", "team"]
         let api = ProbedCluster(nodes: zip(["a", "b", "c"], taints).map { ProbedCluster.node($0, taint: $1) })
         expect(try await run(on: api)[.pods], is: .unchecked, saying: "on c: the taint team:NoSchedule")
-        #expect(await api.visited == ["a", "b"])
+        #expect(api.visited == ["a", "b"])
     }
 
     @Test(arguments: Seeded.seeds(20, sample: 3)) func aLargeClusterIsSampledInEachGroupAndZone(
@@ -152,7 +152,7 @@ import Testing
         }
         let api = ProbedCluster(nodes: nodes)
         expect(try await run(on: api)[.pods], is: .passed)
-        let sampled = Dictionary(grouping: await api.visited) { String($0.prefix(4)) }.mapValues(\.count)
+        let sampled = Dictionary(grouping: api.visited) { String($0.prefix(4)) }.mapValues(\.count)
         #expect(sampled == Dictionary(grouping: places) { $0.group + $0.zone }.mapValues { min($0.count, 2) })
     }
 
@@ -190,7 +190,7 @@ import Testing
 
     @Test func whatAKilledRunHasLeftIsRemovedByTheNext() async throws {
         let api = ProbedCluster(nodes: Self.three)
-        try await ProbeNamespace(api: api, world: Bench()).create()
+        try await ProbeNamespace(api: api.kube, world: Bench()).create()
         expect(try await run(on: api)[.pods], is: .passed)
     }
 
@@ -201,7 +201,7 @@ import Testing
         let checks = try await run(on: api, options: options)
         expect(checks[.loadBalancer], is: .failed, saying: "no address: the last warning")
         expect(checks[.claim], is: .passed)
-        #expect(await api.patched == ["/api/v1/persistentvolumes/pvc-1234"])
+        #expect(api.patched == ["/api/v1/persistentvolumes/pvc-1234"])
         expect(try await run(options: options) { $0.bindsClaims = false }[.claim], is: .failed, saying: "no volume")
         expect(
             try await run(options: options) { $0.hasStorageClass = false }[.claim],
@@ -212,6 +212,7 @@ import Testing
 
     @Test func aClusterThatCouldNotBeCheckedIsNotCalledReady() async throws {
         let bench = try await ValidateTests().healthy()
+        bench.kube.hooks.before = { if $0.method == "POST" { throw $0.refusal(403, "Forbidden", "no") } }
         let table = await bench.run("validate cluster demo.example.com --deep")
         #expect(
             table.code == 1 && table.output.contains("could not check") && !table.output.contains("is ready"),
