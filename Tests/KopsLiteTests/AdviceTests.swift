@@ -56,7 +56,7 @@ import Testing
     func lostGroups() async throws {
         var scene = try await EtcdScene()
         let before = await machines(scene.bench)
-        let group = await scene.bench.run("get ig nodes --name \(EtcdScene.cluster) -o yaml").output
+        let group = await scene.bench.run("get ig nodes --name \(EtcdScene.cluster) -o yaml").exited(0).output
         for name in ["one", "two"] {
             scene.bench.files[name] = group.replacing("name: nodes\n", with: "name: \(name)\n")
             #expect(await scene.bench.run("create -f \(name)").code == 0)
@@ -65,14 +65,14 @@ import Testing
         #expect(await machines(scene.bench) == before + 2)
         try await lose("spec/instancegroups/one.json", "spec/instancegroups/two.json", "head", in: scene.bench)
         try await scene.bench.report(.sample("one-1", .converged))
-        #expect(await scene.bench.run(Self.update, "--target store").notes.contains("its machines exist: one-1"))
+        await scene.bench.refuse(Self.update, "--target store", saying: "its machines exist: one-1")
         let refused = await scene.bench.run(Self.update)
         let command = try #require(Remedy.commands(in: refused.notes).last)
         #expect(refused.code == 1 && command.hasPrefix("delete instancegroup one two"), "\(refused.text)")
         let deleted = await scene.bench.run(command, "--yes")
         #expect(deleted.code == 0, "\(deleted.text)")
         #expect(await machines(scene.bench) == before)
-        #expect(await scene.bench.run(Self.update).output == "No changes need to be applied\n")
+        #expect(await scene.bench.run(Self.update).exited(0).output == "No changes need to be applied\n")
     }
 
     @Test("a group can be deleted without touching machines")
@@ -80,6 +80,7 @@ import Testing
         let scene = try await EtcdScene()
         let groups = "control-plane-local-b control-plane-local-c"
         let result = await scene.bench.run("delete ig \(groups) --name \(EtcdScene.cluster) --target store --yes")
+            .exited(0)
         #expect(result.output.contains("publish generation"), "\(result.text)")
         #expect(await machines(scene.bench) == 4)
     }
@@ -109,7 +110,7 @@ import Testing
     @Test("going back to a generation leaves alone what was never published")
     func unpublished() async throws {
         var scene = try await EtcdScene()
-        let group = await scene.bench.run("get ig nodes --name \(EtcdScene.cluster) -o yaml").output
+        let group = await scene.bench.run("get ig nodes --name \(EtcdScene.cluster) -o yaml").exited(0).output
         scene.bench.files["extra.yaml"] = group.replacing("name: nodes\n", with: "name: extra\n")
         let created = await scene.bench.run("create -f extra.yaml")
         #expect(created.code == 0, "\(created.text)")

@@ -31,7 +31,7 @@ import Testing
         )
         #expect(!notes.contains("stays the text"))
         bench.files["again.yaml"] = try await bench.succeed("get cluster demo.example.com -o yaml")
-        let again = await bench.run("replace -f again.yaml")
+        let again = await bench.run("replace -f again.yaml").exited(0)
         #expect(!again.notes.contains("stays the text"), "\(again.text)")
         #expect(try await bench.repository.existing("demo.example.com").spec.addons.first?.values == stored)
     }

@@ -41,7 +41,7 @@ import Testing
     func halfWoken() async throws {
         let bench = try await Bench.withGeneration()
         try await bench.succeed("set ig control-plane-local-a spec.minSize=0 --name \(Self.name)")
-        let result = await bench.run(Self.update)
+        let result = await bench.run(Self.update).exited(0)
         #expect(result.notes.contains("no control-plane machine is launched"), "\(result.text)")
     }
 

@@ -33,7 +33,7 @@ struct CreateTests {
         #expect(await bench.store.count == 0)
         bench.files["demo.yaml"] = result.output
         try expectGolden(await bench.run("create -f demo.yaml").text, "create-file.txt")
-        #expect(await bench.run("get all demo.example.com -o yaml").output == result.output)
+        #expect(await bench.run("get all demo.example.com -o yaml").exited(0).output == result.output)
     }
 
     @Test(
@@ -72,7 +72,7 @@ struct CreateTests {
     @Test("a second cluster gets another network")
     func networks() async throws {
         let bench = try await Bench.withCluster()
-        let result = await bench.run("create cluster two.example.com --dry-run -o yaml")
+        let result = await bench.run("create cluster two.example.com --dry-run -o yaml").exited(0)
         #expect(result.output.contains("networkCIDR: 10.64.1.0/24"))
     }
 
@@ -147,7 +147,7 @@ struct CreateTests {
     func noStore() async {
         var bench = Bench()
         bench.environment = [:]
-        let result = await bench.run("get clusters")
+        let result = await bench.run("get clusters").exited(1)
         #expect(result.notes == "error: no state store given; pass --state URL, or export KOPS_STATE_STORE\n")
     }
 
@@ -181,7 +181,7 @@ struct CreateTests {
         await bench.store.failAfter(writes: writes)
         let first = await bench.run("create cluster demo.example.com")
         #expect(first.code == 1)
-        #expect(await bench.run("get clusters").notes.contains("no clusters found"))
+        await bench.refuse("get clusters", saying: "no clusters found")
         await bench.store.failAfter(writes: .max)
         if writes > 0 {
             #expect(first.notes.contains("run the same command again to finish"))

@@ -67,7 +67,7 @@ import Testing
             bench,
             _ in
             bench.isTerminal = true
-            let result = await bench.run(edit)
+            let result = await bench.run(edit).exited(0)
             #expect(result.output.contains("~ spec.maxSize: 1 -> 3"), "\(result.text)")
         }
     }

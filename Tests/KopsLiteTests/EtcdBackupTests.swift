@@ -118,7 +118,7 @@ import Testing
         let result = await bench.run("etcd backup demo.example.com --wait 1m")
         try expectGolden(result.text, "etcd-backup-timeout.txt")
         #expect(try await place.registers.read(.backupRequest)?.value.isOpen == true)
-        let status = await bench.run("etcd status demo.example.com")
+        let status = await bench.run("etcd status demo.example.com").exited(0)
         #expect(status.output.contains("backup request 1 is pending\n"), "\(status.text)")
     }
 
@@ -137,7 +137,7 @@ import Testing
     func newestFirst() async throws {
         let (bench, place) = try await Self.begun()
         for age in [1200.0, 0, 600] { try await Self.upload(place, .scheduled, age: age) }
-        let result = await bench.run("etcd backups demo.example.com")
+        let result = await bench.run("etcd backups demo.example.com").exited(0)
         let names = result.output.split(separator: "\n").filter { $0.hasPrefix("2023") }
         #expect(names.count == 3 && names == names.sorted(by: >), "\(result.text)")
     }
@@ -160,13 +160,13 @@ import Testing
         _ = try await place.registers.change(.record) { record in
             for name in names { record?.members[name] = MemberRecord(incarnation: 1, state: .voter) }
         }
-        let unseen = await bench.run("etcd status demo.example.com").output
+        let unseen = await bench.run("etcd status demo.example.com").exited(0).output
         #expect(unseen.contains("\nleader: control-plane-local-a-1, never seen, token 1\n"), "\(unseen)")
         try await bench.report(.sample("control-plane-local-a-1", .converged, agent: "protokube", age: 300))
         try await bench.report(.sample("control-plane-local-b-1", .converged, agent: "protokube", age: 12))
         try expectGolden(await bench.run("etcd status demo.example.com").text, "etcd-status.txt")
         try await bench.report(.sample("control-plane-local-a-1", .converged, agent: "protokube", age: 40))
-        let seen = await bench.run("etcd status demo.example.com").output
+        let seen = await bench.run("etcd status demo.example.com").exited(0).output
         #expect(seen.contains("\nleader: control-plane-local-a-1, token 1\n"), "\(seen)")
     }
 
@@ -179,7 +179,7 @@ import Testing
     @Test("validate shows the age of the last proven backup, and fails if it is too old or damaged")
     func validated() async throws {
         func backups(_ bench: Bench) async -> [String] {
-            let text = await bench.run("validate cluster demo.example.com").output
+            let text = await bench.run("validate cluster demo.example.com").exited(2).output
             return text.split(separator: "\n").map(String.init).filter {
                 $0.contains("backup") && !$0.contains("BACKUP")
             }
@@ -196,7 +196,7 @@ import Testing
         let bad = try await Self.begun()
         try await Self.upload(bad.place, .scheduled, damage: BackupDamage("backup-differs", "it differs"))
         #expect(await backups(bad.bench).contains { $0.contains("[backup-differs] it differs") })
-        let status = await bad.bench.run("etcd status demo.example.com").output
+        let status = await bad.bench.run("etcd status demo.example.com").exited(0).output
         #expect(status.contains("cannot be restored, and no newer one is proven"), "\(status)")
     }
 }

@@ -129,7 +129,7 @@ import Testing
         _ = try await place.registers.change(.record) {
             $0?.refusal = RestoreRefusal(command: "1", backup: "b", reason: reason)
         }
-        let refused = await bench.run("etcd status demo.example.com").output
+        let refused = await bench.run("etcd status demo.example.com").exited(0).output
         let next = "kopslite etcd restore demo.example.com --backup \(names[2])\n"
         #expect(
             refused.contains("was refused before any member was stopped: [backup-differs] it differs")
@@ -139,7 +139,7 @@ import Testing
         try await report(bench, place, ["a": 10, "b": 10, "c": 600])
         let restore = Operation.Restore(command: "1", backup: names[2].description, lost: ["b"])
         _ = try await place.registers.change(.record) { $0?.operation = .restore(restore) }
-        let waiting = await bench.run("etcd status demo.example.com").output
+        let waiting = await bench.run("etcd status demo.example.com").exited(0).output
         #expect(
             waiting.contains("the restore is waiting for c to stop") && waiting.contains("--lost b,c --yes\n"),
             "\(waiting)"
@@ -148,7 +148,7 @@ import Testing
         _ = try await place.registers.change(.report(of: "a")) {
             $0?.trouble = AgentFailure(code: "etcd-volume-full", message: "it is full", hint: "make it larger")
         }
-        let full = await bench.run("etcd status demo.example.com").output
+        let full = await bench.run("etcd status demo.example.com").exited(0).output
         #expect(
             full.contains("\tgood\tdoes not answer\t")
                 && full.contains("member a: [etcd-volume-full] it is full; make it")
@@ -160,12 +160,16 @@ import Testing
         let (bench, place, names) = try await begun()
         try await report(bench, place, ["a": 10, "b": 10, "c": 10])
         try await bench.obey("etcd restore demo.example.com --yes")
-        #expect(await bench.run("etcd status demo.example.com").output.contains("restore of \(names[2]) is pending"))
+        #expect(
+            await bench.run("etcd status demo.example.com").exited(0).output.contains(
+                "restore of \(names[2]) is pending"
+            )
+        )
         let command = try #require(try await place.registers.read(.command)?.value)
         _ = try await place.registers.change(.record) {
             $0 = $0.flatMap { LeaderStep.beginRestore(command).record(after: $0, token: 1) }
         }
-        #expect(await !bench.run("etcd status demo.example.com").output.contains("is pending"))
+        #expect(await !bench.run("etcd status demo.example.com").exited(0).output.contains("is pending"))
     }
 
     @Test("after a refused restore, status says what the next backup lacks, and its command keeps --lost")
@@ -178,7 +182,7 @@ import Testing
         _ = try await place.registers.change(.record) {
             $0?.refusal = RestoreRefusal(command: "1", backup: full.description, reason: reason)
         }
-        let status = await bench.run("etcd status demo.example.com").output
+        let status = await bench.run("etcd status demo.example.com").exited(0).output
         #expect(status.contains("\(empty) has 0 keys, but \(full) has 8383"), "\(status)")
         let hint = try #require(Remedy.commands(in: status).first)
         try await bench.obey(hint + " --yes")
@@ -205,7 +209,7 @@ import Testing
         _ = try await place.registers.change(.record) { record in
             record?.operation = .restore(Operation.Restore(command: "1", backup: "b", lost: []))
         }
-        let amended = await bench.run("etcd restore demo.example.com --lost b,c --yes --backup \(names[0])")
+        let amended = await bench.run("etcd restore demo.example.com --lost b,c --yes --backup \(names[0])").exited(0)
         #expect(amended.notes.contains("a restore of b is under way; this one will replace it"), "\(amended.text)")
         #expect(try await place.registers.read(.command)?.value.lost == ["b", "c"])
     }
@@ -234,7 +238,7 @@ import Testing
     func abandoned() async throws {
         let (bench, place, _) = try await begun()
         let line = "etcd restore demo.example.com --abandon --yes"
-        #expect(await bench.run(line).notes.contains("no restore of etcd demo.example.com/main is under way"))
+        await bench.refuse(line, saying: "no restore of etcd demo.example.com/main is under way")
         var restore = Operation.Restore(command: "1", backup: "b", lost: [])
         for founder in ["a", nil] {
             restore.founder = founder
@@ -252,13 +256,13 @@ import Testing
         let layout = ClusterLayout(clusterName: Machines.cluster)
         try await bench.store.remove(layout.etcdRegister("main", Slot.record.path), when: .always)
         for line in ["status", "backup"] {
-            let result = await bench.run("etcd \(line) demo.example.com")
+            let result = await bench.run("etcd \(line) demo.example.com").exited(1)
             #expect(
                 result.notes.contains("restore etcd from a backup: kopslite etcd restore demo.example.com\n"),
                 "\(result.text)"
             )
         }
-        #expect(await bench.run("etcd restore demo.example.com --yes").notes.contains("start its machines first"))
+        await bench.refuse("etcd restore demo.example.com --yes", saying: "start its machines first")
         for name in ["a", "b", "c"] {
             let report = MemberReport(machine: "m", address: "1", clientURL: "u", data: .good)
             try await place.registers.write(report, to: .report(of: name), replacing: nil)
@@ -278,10 +282,9 @@ import Testing
         // The restore waits for the members that have to stop.
         let view = MembershipView(record: record)
         #expect(!SafetyRules.all.allow(.startFromBackup(restore, view: view)))
-        #expect(
-            await bench.run("etcd restore demo.example.com --abandon --yes").notes.contains(
-                "is lost, so the previous cluster cannot continue"
-            )
+        await bench.refuse(
+            "etcd restore demo.example.com --abandon --yes",
+            saying: "is lost, so the previous cluster cannot continue"
         )
     }
 
@@ -304,7 +307,7 @@ import Testing
         let lacking = try await Machines.upload(place, .scheduled, chunks: [chunk], isTried: true)
         let named = await bench.run("etcd restore demo.example.com --backup \(lacking) --yes")
         #expect(named.code == 1 && named.notes.contains("chunk 0 is missing"), "\(named.text)")
-        #expect(await bench.run("etcd backups demo.example.com").output.contains("NO: backup-chunk-missing"))
+        #expect(await bench.run("etcd backups demo.example.com").exited(0).output.contains("NO: backup-chunk-missing"))
         try await bench.succeed("etcd restore demo.example.com --yes")
         #expect(try await place.registers.read(.command)?.value.restore == whole.description)
     }
@@ -319,7 +322,7 @@ import Testing
         _ = try await place.registers.change(.record) {
             $0?.refusal = RestoreRefusal(command: "1", backup: full.description, reason: reason)
         }
-        let status = await bench.run("etcd status demo.example.com").output
+        let status = await bench.run("etcd status demo.example.com").exited(0).output
         #expect(status.contains("\(empty) has 0 keys, but \(full) has 8383"), "\(status)")
         #expect(status.contains("8000 keys: kopslite etcd restore demo.example.com --backup \(older)"), "\(status)")
     }

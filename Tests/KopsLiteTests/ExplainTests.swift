@@ -7,7 +7,7 @@ import Testing
 
 struct ExplainTests {
     @Test("a field has its type, default, clouds and sentence") func plainField() async {
-        let result = await Bench().run("explain spec.kubeDNS.replicas")
+        let result = await Bench().run("explain spec.kubeDNS.replicas").exited(0)
         let expected = """
             Kind:    Cluster
             Field:   spec.kubeDNS.replicas

@@ -128,7 +128,7 @@ struct FileTests {
     func otherCluster() async {
         var bench = Bench()
         bench.files["demo.yaml"] = Self.good
-        let result = await bench.run("create -f demo.yaml --name other.example.com")
+        let result = await bench.run("create -f demo.yaml --name other.example.com").exited(1)
         #expect(
             result.notes.hasPrefix(
                 "error: demo.yaml:5: metadata.name: is demo.example.com, but the command names other.example.com\n"
@@ -136,7 +136,7 @@ struct FileTests {
         )
         bench.files["group.yaml"] = Self.good.split(separator: "---").last.map(String.init) ?? ""
         #expect(
-            await bench.run("create -f group.yaml").notes
+            await bench.run("create -f group.yaml").exited(1).notes
                 == "error: group.yaml: there is no cluster demo.example.com in memory://store; add the Cluster to the"
                 + " file, or create it first\n"
         )
@@ -155,7 +155,7 @@ struct FileTests {
             "\(first.text)"
         )
         #expect(Remedy.commands(in: first.output).isEmpty)
-        let second = await bench.run("create -f groups")
+        let second = await bench.run("create -f groups").exited(0)
         #expect(Remedy.commands(in: second.output) == ["update cluster demo.example.com --yes"], "\(second.text)")
     }
 
@@ -163,7 +163,7 @@ struct FileTests {
     func empty(text: String) async {
         var bench = Bench()
         bench.files["demo.yaml"] = text
-        #expect(await bench.run("create -f demo.yaml").notes.contains("demo.yaml: contains no objects"))
+        await bench.refuse("create -f demo.yaml", saying: "demo.yaml: contains no objects")
     }
 
     @Test("nested aliases do not exhaust memory")
@@ -174,7 +174,7 @@ struct FileTests {
         }
         var bench = Bench()
         bench.files["demo.yaml"] = text
-        #expect(await bench.run("create -f demo.yaml").notes.contains("is too large"))
+        await bench.refuse("create -f demo.yaml", saying: "is too large")
     }
 
     @Test("replace changes existing objects, refuses missing clusters, and reports unchanged objects")
@@ -184,13 +184,13 @@ struct FileTests {
         #expect(await bench.run("replace -f demo.yaml").code == 1)
         #expect(await bench.run("create -f demo.yaml").code == 0)
         bench.files["demo.yaml"] = Self.good.replacing("maxSize: 2", with: "maxSize: 3")
-        let result = await bench.run("replace -f demo.yaml")
+        let result = await bench.run("replace -f demo.yaml").exited(0)
         #expect(
             result.output
                 == "Unchanged instancegroup/control-plane-local-a\nReplaced instancegroup/nodes\n"
                 + "  ~ spec.maxSize: 2 -> 3\nUnchanged cluster/demo.example.com\n"
         )
-        #expect(await bench.run("get ig --name demo.example.com").output.contains("nodes"))
+        #expect(await bench.run("get ig --name demo.example.com").exited(0).output.contains("nodes"))
     }
 
     @Test(

@@ -23,7 +23,7 @@ import Testing
         ("\(metal) --set spec.nodeLoadBalancer.enabled=true --set spec.kubeProxy.proxyMode=ipvs", "IPVS"),
     ])
     func theRemedyIsNamed(line: String, words: String) async throws {
-        let result = try await Bench.withCluster().run(line)
+        let result = try await Bench.withCluster().run(line).exited(words == "is not used" ? 0 : 1)
         #expect(result.notes.contains(words), "\(result.text)")
     }
 

@@ -72,7 +72,7 @@ import Testing
         #expect(try await alice.succeed(replace).contains("~ spec.maxSize: 5 -> 6"))
         try await bob.succeed("set ig nodes spec.maxSize=5 \(named)")
         try alice.change("maxSize: 6", "maxSize: 7")
-        #expect(await alice.run(replace).notes.contains("spec.maxSize: was 6, theirs is 5, yours is 7"))
+        await alice.refuse(replace, saying: "spec.maxSize: was 6, theirs is 5, yours is 7")
     }
 
     @Test(arguments: ["alice", "bob"])
@@ -83,7 +83,7 @@ import Testing
         try await other.succeed("set ig nodes spec.packages=htop \(named)")
         try await alice.succeed("set ig nodes spec.packages=jq \(named)")
         try alice.change("maxSize: 2", "maxSize: 2\n  packages: [git]")
-        let notes = await alice.run(replace).notes
+        let notes = await alice.run(replace).exited(first == "bob" ? 1 : 0).notes
         #expect(notes.contains("spec.packages: was not set") == (first == "bob"), "\(notes)")
     }
 
@@ -105,9 +105,9 @@ import Testing
         let spec = try await nodes(bob)
         #expect(spec.minSize == 1 && spec.maxSize == 5)
         try bob.change("maxSize: 2", "maxSize: 3")
-        #expect(await bob.run(replace).notes.contains("spec.maxSize: was 2, theirs is 5, yours is 3"))
+        await bob.refuse(replace, saying: "spec.maxSize: was 2, theirs is 5, yours is 3")
         try bob.change("maxSize: 3", "maxSize: 5")
-        #expect(await bob.run(replace).notes.isEmpty)
+        #expect(await bob.run(replace).exited(0).notes.isEmpty)
     }
 
     @Test func aJobOnANewHostGoesOnFromTheLastFile() async throws {
@@ -129,7 +129,7 @@ import Testing
         try alice.change("maxSize: 2", "maxSize: 9")
         try await alice.succeed(replace, "set ig nodes spec.minSize=8 \(named)")
         try alice.change("maxSize: 9", "maxSize: 4")
-        #expect(await alice.run(replace).notes.contains("spec.minSize: 8 is greater than maxSize 4"))
+        await alice.refuse(replace, saying: "spec.minSize: 8 is greater than maxSize 4")
     }
 
     @Test func createNotesItsFileToo() async throws {
@@ -145,10 +145,10 @@ import Testing
         let alice = try await checkout(by: "alice", of: bench)
         let bob = try await checkout(by: "bob", of: bench)
         try await bob.succeed("delete ig more \(named) --yes")
-        #expect(await alice.run(replace).notes.contains("instancegroup/more: they deleted it"))
+        await alice.refuse(replace, saying: "instancegroup/more: they deleted it")
         var job = alice
         job.author = "ci@new-host"
-        #expect(await job.run(replace).notes.contains("instancegroup/more: they deleted it"))
+        await job.refuse(replace, saying: "instancegroup/more: they deleted it")
         #expect(try await bob.succeed(replace).contains("Created instancegroup/more"))
     }
 
@@ -159,7 +159,7 @@ import Testing
         bench.files["all.yaml"] = try await bench.succeed("get all \(named) -oyaml")
         try await bench.succeed("\(deletion) \(named)")
         bench.author = "alice"
-        #expect(await bench.run(replace).notes.contains("instancegroup/more: they deleted it"))
+        await bench.refuse(replace, saying: "instancegroup/more: they deleted it")
     }
 
     @Test func onlyTheLastDeletionCounts() async throws {
@@ -171,7 +171,7 @@ import Testing
         bob.author = "bob"
         try await alice.succeed("delete ig more \(named) --yes")
         try await bob.succeed("create ig more \(named)", "delete ig more \(named) --yes")
-        #expect(await alice.run(replace).notes.contains("instancegroup/more: they deleted it"))
+        await alice.refuse(replace, saying: "instancegroup/more: they deleted it")
     }
 
     @Test func nothingIsTakenFromAForgedSpec() async throws {
@@ -198,7 +198,7 @@ import Testing
     @Test func aGroupThatIsNotInTheFileIsNamed() async throws {
         let alice = try await checkout(by: "alice", of: Bench.withCluster())
         try await alice.succeed("create ig more \(named)")
-        #expect(await alice.run(replace).notes.contains("instancegroup/more is not in the file, and stays"))
+        #expect(await alice.run(replace).exited(0).notes.contains("instancegroup/more is not in the file, and stays"))
     }
 
     @Test func aForgedBaseIsRefusedAndALostOneLetsTheFileWin() async throws {
@@ -208,7 +208,7 @@ import Testing
             let set = "set ig nodes spec.maxSize=5 \(named)"
             try await alice.succeed(set)
             try await alice.store.write(Array(#"{"files": []}"#.utf8), to: key, when: .always)
-            #expect(await alice.run("validate cluster \(named)").text.contains("\(key) is refused"))
+            #expect(await alice.run("validate cluster \(named)").exited(2).text.contains("\(key) is refused"))
             #expect(try await alice.obey(replace) == ["replace --force -f all.yaml"])
             try await alice.succeed(set)
             try await alice.store.remove(key, when: .always)
@@ -225,7 +225,7 @@ import Testing
             try await alice.store.write(old, to: key, when: .always)
             try alice.change("  role: Node\n", "  role: Node\n  packages: [htop]\n")
             for line in [replace, "set ig nodes spec.packages=htop \(named)"] {
-                #expect(await alice.run(line).notes.contains("was written before generation 2"))
+                await alice.refuse(line, saying: "was written before generation 2")
             }
             #expect(try await alice.store.read(key)?.bytes == old)
         }
@@ -241,10 +241,10 @@ import Testing
         for file in ["more", "all"] {
             #expect(try await bench.succeed("delete -f \(file)").contains("Must specify --yes"))
         }
-        #expect(await bench.run("delete -f more -f other --yes").notes.contains("there is no cluster other"))
+        await bench.refuse("delete -f more -f other --yes", saying: "there is no cluster other")
         #expect(await bench.store.keys == keys)
         #expect(try await bench.succeed("delete -f more --yes") == "Deleted instancegroup/more\n")
-        #expect(await bench.run("delete -f more --yes").notes.contains("there is no instance group more"))
+        await bench.refuse("delete -f more --yes", saying: "there is no instance group more")
         try await bench.succeed("delete -f all -y")
         #expect(await bench.store.keys.isEmpty)
     }

@@ -13,12 +13,6 @@ struct KopsFolderTests {
         }
     }
 
-    private func expectRefusal(of line: String, in bench: Bench) async {
-        let (before, result) = (await bench.store.keys, await bench.run(line))
-        #expect(result.code == 1 && result.notes.contains("kops keeps the cluster demo.example.com"), "\(result.text)")
-        #expect(await bench.store.keys == before)
-    }
-
     @Test(
         "nothing is written into it or deleted from it",
         arguments: [
@@ -30,9 +24,9 @@ struct KopsFolderTests {
     )
     func untouched(line: String) async throws {
         var bench = Bench()
-        bench.files["demo.yaml"] = await bench.run("create cluster demo.example.com --dry-run -o yaml").output
+        bench.files["demo.yaml"] = await bench.run("create cluster demo.example.com --dry-run -o yaml").exited(0).output
         try await addKops(to: bench)
-        await expectRefusal(of: line, in: bench)
+        await bench.refuse(line, saying: "kops keeps the cluster demo.example.com")
     }
 
     @Test("a cluster of another name is created and deleted beside it")
@@ -48,15 +42,18 @@ struct KopsFolderTests {
     func shared() async throws {
         var bench = try await Bench.withCluster()
         try await addKops(to: bench)
-        bench.files["demo.yaml"] = await bench.run("get all demo.example.com -o yaml").output
+        bench.files["demo.yaml"] = await bench.run("get all demo.example.com -o yaml").exited(0).output
         #expect(await bench.run("replace --force -f demo.yaml").code == 0)
-        await expectRefusal(of: "delete cluster demo.example.com --without-keyring --yes", in: bench)
+        await bench.refuse(
+            "delete cluster demo.example.com --without-keyring --yes",
+            saying: "kops keeps the cluster demo.example.com"
+        )
     }
 
     @Test("a group that still names kops' cluster is pointed out")
     func forgottenLabel() async throws {
         var bench = Bench()
-        let file = await bench.run("create cluster demo.example.com --dry-run -o yaml").output
+        let file = await bench.run("create cluster demo.example.com --dry-run -o yaml").exited(0).output
         bench.files["demo.yaml"] = file.replacing("cluster: demo.", with: "cluster: old.", maxReplacements: 1)
         let result = await bench.run("create -f demo.yaml")
         #expect(result.code == 1 && result.notes.contains("correct the label kops.k8s.io/cluster"), "\(result.text)")

@@ -49,7 +49,7 @@ struct KubeconfigTests {
         try await withFolder { folder in
             var bench = try await Bench.withCluster()
             bench.environment["HOME"] = folder
-            let result = await bench.run("export kubeconfig demo.example.com --admin")
+            let result = await bench.run("export kubeconfig demo.example.com --admin").exited(0)
             #expect(result.output == "kopslite has set your kubectl context to demo.example.com\n")
             let path = folder + "/.kube/config"
             try expectGolden(String(contentsOfFile: path, encoding: .utf8), "kubeconfig-new.yaml")
@@ -87,13 +87,13 @@ struct KubeconfigTests {
         try await withFolder { folder in
             var bench = try await Bench.withGeneration()
             bench.environment["HOME"] = folder
-            #expect(await bench.run("validate cluster").notes.contains("no cluster given"))
+            await bench.refuse("validate cluster", saying: "no cluster given")
             #expect(await bench.run("export kubeconfig demo.example.com --admin").code == 0)
-            let result = await bench.run("validate cluster")
+            let result = await bench.run("validate cluster").exited(2)
             #expect(result.output.hasPrefix("Validating cluster demo.example.com\n"), "\(result.text)")
             #expect(result.notes.contains("Using cluster from kubectl context: demo.example.com"))
-            #expect(await bench.run("validate cluster other.example.com").output.isEmpty)
-            #expect(await bench.run("update cluster --yes").notes.contains("no cluster given"))
+            #expect(await bench.run("validate cluster other.example.com").exited(1).output.isEmpty)
+            await bench.refuse("update cluster --yes", saying: "no cluster given")
         }
     }
 
@@ -130,7 +130,9 @@ struct KubeconfigTests {
             of: machine
         )
         try await endpoints.publish(EndpointRecord(address: "6.6.6.6", port: 1234, updated: now), of: "../forged")
-        #expect(await bench.run("validate cluster \(cluster.name)").text.contains("without a valid signature"))
+        #expect(
+            await bench.run("validate cluster \(cluster.name)").exited(2).text.contains("without a valid signature")
+        )
         let credentials = try await access.credentials(lifetime: .seconds(3600))
         #expect(credentials.server == "https://10.64.0.\(count == 1 ? 10 : 254):443")
         #expect(credentials.serverName == "api.internal.demo.example.com")

@@ -45,7 +45,7 @@ private let create =
         var bench = Bench()
         try await bench.succeed(create)
         bench.environment["KOPSLITE_KEYRING"] = text
-        let notes = await bench.run(update).notes
+        let notes = await bench.run(update).exited(1).notes
         #expect(notes.contains("take a path"))
         #expect(!notes.contains("secret"))
     }
@@ -132,7 +132,7 @@ private let create =
         try await bench.lose("spec/cluster.json")
         let withHead = await bench.store.objects
         try await bench.lose("head")
-        let refused = await bench.run(update)
+        let refused = await bench.run(update).exited(1)
         await bench.store.restore(withHead)
         let command = try PrintedHint.command("validate", in: refused.notes)
         try await bench.check([.remedy(command, says: "is missing from", run: "revert")])

@@ -34,7 +34,7 @@ import Testing
     /// A cluster with one control plane, and its spec with members for two more.
     private func grown() async throws -> (bench: Bench, cluster: String) {
         let bench = try await Bench.withCluster("--node-count 1")
-        let shown = await bench.run("get clusters demo.example.com -o yaml").output
+        let shown = await bench.run("get clusters demo.example.com -o yaml").exited(0).output
         try #require(shown.contains(Self.members), "\(shown)")
         let more = ["b", "c"].map { "    - instanceGroup: control-plane-local-\($0)\n      name: \($0)\n" }.joined()
         return (bench, shown.replacing(Self.members, with: Self.members + more))
@@ -46,7 +46,7 @@ import Testing
         var bench = first
         let groups = [Self.group("b"), Self.group("c")].joined(separator: "---\n")
         bench.files = inSeveralFiles ? ["a": cluster, "-": groups] : ["a": cluster + "---\n" + groups]
-        let result = await bench.run("replace -f a" + (inSeveralFiles ? " -f -" : ""))
+        let result = await bench.run("replace -f a" + (inSeveralFiles ? " -f -" : "")).exited(0)
         #expect(
             result.text == """
                 Created instancegroup/control-plane-local-b
@@ -117,10 +117,10 @@ import Testing
         bench.files["one"] = FileTests.good
         bench.files["both"] = FileTests.good + "\n---\n" + FileTests.good.replacing("demo", with: "two")
         #expect(await bench.run("create -f one").code == 0)
-        let refused = await bench.run("create -f both")
+        let refused = await bench.run("create -f both").exited(1)
         let hint = try #require(Remedy.commands(in: refused.notes).first, "\(refused.text)")
         #expect(try await bench.obey(hint) == ["replace --force -f both"])
-        #expect(await bench.run("get clusters").output.contains("two.example.com"))
+        #expect(await bench.run("get clusters").exited(0).output.contains("two.example.com"))
     }
 }
 
@@ -147,8 +147,10 @@ import Testing
             String($0).replacing("name: nodes", with: "name: more")
         }
         #expect(await bench.run("replace -f more").code == 0)
-        #expect(await bench.run("delete ig more --name demo.example.com").output.contains("Must specify --yes"))
-        let result = await bench.run("delete ig more --name demo.example.com --yes")
+        #expect(
+            await bench.run("delete ig more --name demo.example.com").exited(0).output.contains("Must specify --yes")
+        )
+        let result = await bench.run("delete ig more --name demo.example.com --yes").exited(0)
         #expect(result.text == "Deleted instancegroup/more\n[exit 0]\n")
         // The record of the deletion stays, so that nobody else's file brings the group back.
         let left = await bench.store.keys.map { "\($0)" }.filter { $0.contains("more") }

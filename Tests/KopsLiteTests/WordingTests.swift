@@ -14,7 +14,7 @@ import Testing
         let failure = AgentFailure(code: "api-server-not-ready", message: "it is not ready")
         for phase in [AgentPhase.waiting, .failed] {
             try await bench.report(.sample("control-plane-local-a-1", phase, agent: "protokube", failure: failure))
-            let output = await bench.run("watch cluster demo.example.com --once").output
+            let output = await bench.run("watch cluster demo.example.com --once").exited(0).output
             #expect(output.contains("[api-server-not-ready]") == (phase == .failed))
             #expect(output.contains("the API server is starting") == (phase == .waiting))
         }

@@ -44,7 +44,7 @@ struct AWSBalancerTests {
             #expect(try await Self.state(bench) == ["443 TCP", "no log", "false"])
 
             try await bench.succeed("unset cluster \(field).subnets")
-            let refused = await bench.run("update cluster")
+            let refused = await bench.run("update cluster").exited(1)
             #expect(refused.notes.contains("from 10.0.32.10 to one that AWS chooses"), "\(refused.text)")
         }
     }

@@ -28,7 +28,7 @@ struct AWSCommonClusterTests {
             try await bench.succeed(
                 "create cluster --zones us-east-1a --control-plane-size t2.medium --image ssm:/shop/image"
             )
-            #expect(await bench.run("update cluster").notes.contains("has no parameter /shop/image"))
+            await bench.run("update cluster").expectRefusal("has no parameter /shop/image")
             let parameter: JSONValue = ["Name": "/shop/image", "Type": "String", "Value": "ami-00000000000000003"]
             try await bench.client.json(.parameters, "PutParameter", parameter)
             try await bench.converge()

@@ -59,11 +59,15 @@ import Testing
             )
             try await bench.succeed("set ig nodes spec.maxPrice=0.1")
             try await bench.converge()
-            #expect(await !bench.run("update cluster").notes.contains("without a drain"))
+            #expect(await !bench.run("update cluster").exited(0).notes.contains("without a drain"))
             try await bench.succeed("unset cluster demo.example.com \(field)")
             try await bench.converge()
             #expect(try await !bench.left().contains("demo-example-com-nth"))
-            #expect(await bench.run("update cluster").notes.contains("spot instances of nodes away without a drain"))
+            #expect(
+                await bench.run("update cluster").exited(0).notes.contains(
+                    "spot instances of nodes away without a drain"
+                )
+            )
         }
     }
 

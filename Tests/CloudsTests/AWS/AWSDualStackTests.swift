@@ -35,7 +35,7 @@ struct AWSDualStackTests {
             #expect(templates.map(\.hasIPv6Address) == [true, true])
 
             try await bench.succeed("set cluster spec.subnets[0].ipv6CIDR=/64#1b")
-            #expect(await bench.run("update cluster").notes.contains("ipv6CIDR in spec.subnets cannot be changed"))
+            await bench.run("update cluster").expectRefusal("ipv6CIDR in spec.subnets cannot be changed")
             try await Self.converge(bench, to: plain)
             #expect(try await LaunchTemplate.all(in: account).map(\.hasIPv6Address) == [false, false])
             try await bench.succeed("delete cluster --yes")

@@ -60,13 +60,13 @@ struct AWSFlagTests {
 
     @Test(arguments: ["--authorization AlwaysAllow", "--api-loadbalancer-class application"])
     func aValueThatIsNotSupportedIsRefused(flag: String) async {
-        #expect(await bench.run("create cluster --zones us-east-1a \(flag)").notes.contains("is not supported; use "))
+        await bench.run("create cluster --zones us-east-1a \(flag)").expectRefusal("is not supported; use ")
     }
 
     @Test func aClassicLoadBalancerBecomesANetworkOne() async throws {
         let result = await bench.run(
             "create cluster --zones us-east-1a --api-loadbalancer-class classic --dry-run -o yaml"
-        )
+        ).exited(0)
         #expect(result.notes.contains("warning: --api-loadbalancer-class: the cluster gets a Network load balancer"))
         #expect(try await result.output == specs("--zones us-east-1a --api-loadbalancer-class network"))
         let balancers = try resources(of: result.output).compactMap { $0 as? LoadBalancer }
@@ -76,14 +76,12 @@ struct AWSFlagTests {
     @Test(.tier(.integration)) func tagsThatAWSRefusesAreRefusedWhenTheyAreWritten() async throws {
         let many = (1...44).map { "k\($0)=v" }.joined(separator: ",")
         for labels in ["a=b;c", "aws:a=b", "name=a", "\(String(repeating: "k", count: 129))=v", many] {
-            #expect(
-                await bench.run("create cluster --zones us-east-1a --cloud-labels \(labels)").notes.contains(
-                    "spec.cloudLabels"
-                )
+            await bench.run("create cluster --zones us-east-1a --cloud-labels \(labels)").expectRefusal(
+                "spec.cloudLabels"
             )
         }
         try await bench.succeed("create cluster --zones us-east-1a --cloud-labels a=b")
-        #expect(await bench.run("set cluster spec.cloudLabels.a=b;c").notes.contains("which IAM refuses"))
+        await bench.run("set cluster spec.cloudLabels.a=b;c").expectRefusal("which IAM refuses")
         #expect(try await bench.edit("cluster", "a: b", "a: b;c").notes.contains("which IAM refuses"))
     }
 
@@ -139,8 +137,8 @@ struct AWSFlagTests {
     }
 
     @Test func aCloudWithoutTemplatesRefusesTheTargetBeforeAnythingIsWritten() async {
-        #expect(await bench.run("create cluster --cloud local --target terraform").notes.contains("is only for AWS"))
-        #expect(await bench.run("get clusters").notes.contains("no clusters found"))
+        await bench.run("create cluster --cloud local --target terraform").expectRefusal("is only for AWS")
+        await bench.run("get clusters").expectRefusal("no clusters found")
     }
 
     @Test(.tier(.aws)) func createWritesATemplate() async throws {

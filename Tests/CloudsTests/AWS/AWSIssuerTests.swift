@@ -38,7 +38,7 @@ struct AWSIssuerTests {
             try await Self.rotate(bench)
 
             try await bench.succeed("set cluster \(Self.discovery).discoveryStore=s3://keys/b")
-            let refused = await bench.run("update cluster --yes")
+            let refused = await bench.run("update cluster --yes").exited(1)
             #expect(refused.notes.contains("from the issuer https://\(Self.host)/a"), "\(refused.text)")
             try await bench.succeed("set cluster \(Self.issuers)=https://\(Self.host)/a")
             try await bench.converge()

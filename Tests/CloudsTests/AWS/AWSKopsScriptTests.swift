@@ -35,7 +35,7 @@ import Testing
             }
             let line =
                 "create cluster --zones us-east-1a,us-east-1b --subnets \(subnets.joined(separator: ",")) --dns private --dry-run -o json"
-            #expect(await bench.run(line).notes.contains("spec.dnsZone: is missing"))
+            #expect(await bench.run(line).exited(0).notes.contains("spec.dnsZone: is missing"))
             _ = try await bench.createHostedZone("example.com", privateTo: vpc)
             let spec = try await JSONValue(parsing: Array(bench.succeed(line).utf8)).array?.first?["spec"]
             #expect(

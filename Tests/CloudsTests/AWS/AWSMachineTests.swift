@@ -188,7 +188,7 @@ struct AWSMachineTests {
             Self.expect(try await bench.succeed("update cluster"), shows: ["key-pair none -> their-key"])
 
             try await bench.succeed("replace --force -f specs.yaml", input: plain)
-            #expect(await bench.run("update cluster").notes.contains("kmsKeyId in spec.etcdClusters cannot be changed"))
+            await bench.run("update cluster").expectRefusal("kmsKeyId in spec.etcdClusters cannot be changed")
             try await bench.succeed("delete cluster --yes")
             #expect(try await bench.left().filter { !$0.hasPrefix("vol-") } == others)
             // Only the volumes that are not deleted on termination.
@@ -234,7 +234,7 @@ struct AWSMachineTests {
                 try read("\(out)/kubernetes.tf")
                 + read("\(out)/data/aws_iam_role_policy_masters-demo-example-com_policy")
             Self.expect(text, shows: rows.map(\.terraform) + ["key_name = aws_key_pair.", "kms:CreateGrant"])
-            let result = await bench.run("update cluster --target cloudformation --out \(out) --yes")
+            let result = await bench.run("update cluster --target cloudformation --out \(out) --yes").exited(1)
             guard rows[0].cloudFormation != nil else {
                 #expect(result.notes.contains("spec.suspendProcesses: CloudFormation cannot"), "\(result.text)")
                 continue
@@ -324,7 +324,7 @@ struct AWSMachineTests {
             ]
         )
         Self.expect(
-            await bench.run("create cluster --cloud local \(options)").notes,
+            await bench.run("create cluster --cloud local \(options)").exited(1).notes,
             shows: ["spec.tenancy: is not supported", "etcdMembers[0].volumeType: is not supported"]
         )
     }

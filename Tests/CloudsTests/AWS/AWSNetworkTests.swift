@@ -37,13 +37,13 @@ struct AWSNetworkTests {
             #expect(try await bench.server().hasSuffix(".elb.amazonaws.com:443"))
             try await neighbours(of: bench)
             try await bench.succeed("set ig bastions spec.role=Node")
-            #expect(await bench.run("update cluster").notes.contains("spec.role cannot be changed from Bastion"))
+            await bench.run("update cluster").expectRefusal("spec.role cannot be changed from Bastion")
             try await bench.succeed("set ig bastions spec.role=Bastion")
             try await ownResources(of: bench)
             try await tenants(of: bench)
             let address = try #require(await bench.left().first { $0.hasPrefix("eipalloc-") })
             try await bench.succeed("set cluster spec.subnets[0].egress=\(address)")
-            #expect(await bench.run("update cluster --yes").notes.contains("but that is the cluster's own"))
+            await bench.run("update cluster --yes").expectRefusal("but that is the cluster's own")
 
             try await bench.counted("delete cluster --yes", atMost: 99)
             #expect(try await bench.left() == [])
@@ -113,7 +113,7 @@ struct AWSNetworkTests {
         let id = made["networkInterface", "networkInterfaceId"]
         _ = bench.wire.takeCalls()
         for command in ["delete cluster", "delete cluster --yes"] {
-            let refused = await bench.run(command)
+            let refused = await bench.run(command).exited(1)
             #expect(refused.notes.contains("in its network: \(id) (their database)"), "\(refused.text)")
             #expect(refused.notes.matches(of: /eni-/).count == 1, "\(refused.text)")
         }
@@ -133,7 +133,7 @@ struct AWSNetworkTests {
                 "replace --force -f a.yaml",
                 input: original.replacing("role: Node", with: "role: Node\n  \(field)")
             )
-            #expect(await bench.run("update cluster").notes.contains("but that is the cluster's own"), "\(field)")
+            await bench.run("update cluster").expectRefusal("but that is the cluster's own")
         }
         try await bench.succeed("replace --force -f a.yaml", input: original)
     }
@@ -146,17 +146,17 @@ struct AWSNetworkTests {
         let plan = try await bench.succeed("update cluster --name demo-example.com")
         #expect(!plan.contains("Will delete") && modifiedResources(in: plan) == ["declaration"], "\(plan)")
         try #require(await bench.edit("cluster --name demo-example.com", "dns: {}", "loadBalancer: {}").code == 0)
-        #expect(await bench.run("update cluster --name demo-example.com").notes.contains("belongs to somebody else"))
+        await bench.run("update cluster --name demo-example.com").expectRefusal("belongs to somebody else")
 
         let vpc = try #require(await bench.left().first { $0.hasPrefix("vpc-") })
         try await bench.succeed(
             "create cluster --name guest.example.com --zones us-east-1a --network-id \(vpc) --network-cidr 172.20.0.0/16"
         )
-        #expect(await bench.run("update cluster --name guest.example.com").notes.contains("would lose its gateways"))
+        await bench.run("update cluster --name guest.example.com").expectRefusal("would lose its gateways")
 
         let abroad = AWSBench(endpoint: bench.endpoint, store: .init(url: "s3://state/abroad"))
         try await abroad.succeed("create cluster --zones us-east-2a")
-        #expect(await abroad.run("update cluster").notes.contains("would need iam-role/"))
+        await abroad.run("update cluster").expectRefusal("would need iam-role/")
     }
 
     private static let changes = [
@@ -198,7 +198,7 @@ struct AWSNetworkTests {
                 ("  topology:", own("type: Private, egress: nat-0"), "subnets[2].egress"),
             ] {
                 try await bench.succeed("replace --force -f a.yaml", input: original.replacing(old, with: new))
-                let refused = await bench.run("update cluster --yes")
+                let refused = await bench.run("update cluster --yes").exited(1)
                 #expect(refused.notes.contains("spec.\(field): "), "\(refused.text)")
             }
             try await bench.succeed("replace --force -f a.yaml", input: original)
@@ -209,7 +209,7 @@ struct AWSNetworkTests {
             try await bench.succeed("replace --force -f a.yaml", input: original.replacing("  topology:", with: wider))
             try await bench.lintTemplate()
             try await bench.converge()
-            #expect(await bench.run("update cluster --target terraform").notes.contains("managed by the target direct"))
+            await bench.run("update cluster --target terraform").expectRefusal("managed by the target direct")
             try await rivals(of: bench, zone: zone)
             try await tenants(of: bench)
             // Outside of the cluster's subnets, it is in nobody's way.
@@ -223,7 +223,7 @@ struct AWSNetworkTests {
     private func namesakes(in vpc: String, subnet: String, of bench: AWSBench) async throws {
         let (client, name) = (bench.client, JSONValue.string("nodes.demo.example.com"))
         func expectRefusal(of kind: String) async {
-            let refused = await bench.run("update cluster")
+            let refused = await bench.run("update cluster").exited(1)
             #expect(refused.notes.contains("would need \(kind)/nodes.demo.example.com"), "\(refused.text)")
         }
         let firewall: JSONValue = ["VpcId": .string(vpc), "GroupName": name, "GroupDescription": "theirs"]
@@ -249,16 +249,16 @@ struct AWSNetworkTests {
         let other = AWSBench(endpoint: bench.endpoint, store: .init(url: "s3://state/other"))
         try await other.succeed("create cluster --zones us-east-1a")
         for command in ["update cluster --yes", "delete cluster --external --yes"] {
-            #expect(await other.run(command).notes.contains("belong to the cluster of that name in s3://state/team"))
+            await other.run(command).expectRefusal("belong to the cluster of that name in s3://state/team")
         }
         let empty = AWSBench(endpoint: bench.endpoint, store: .init(url: "s3://state/empty"))
-        let refused = await empty.run("delete cluster --external --region us-east-1 --yes")
+        let refused = await empty.run("delete cluster --external --region us-east-1 --yes").exited(1)
         #expect(refused.notes.contains("belong to the cluster of that name in s3://state/team"), "\(refused.text)")
         let name = "--name rival.example.com"
         try await other.succeed(
             "create cluster \(name) --zones us-east-1a --dns-zone \(zone) --api-loadbalancer-type public --set spec.masterPublicName=api.demo.example.com"
         )
-        #expect(await other.run("update cluster \(name) --yes").notes.contains("already leads to something else"))
+        await other.run("update cluster \(name) --yes").expectRefusal("already leads to something else")
     }
 
     @Test("a network that cannot work is refused by the name of its field", .tier(.integration)) func refusals()

@@ -24,7 +24,7 @@ struct AWSOverrideTests {
                     + " --api-loadbalancer-type public --ssh-access 192.0.2.0/24"
             )
             try await bench.succeed("set ig nodes spec.securityGroupOverride=sg-0123456789abcdef0")
-            let refused = await bench.run("update cluster --yes")
+            let refused = await bench.run("update cluster --yes").exited(1)
             #expect(refused.notes.contains("nodes: spec.securityGroupOverride: \(vpc) has no"), "\(refused.text)")
 
             try await bench.succeed("set ig nodes spec.securityGroupOverride=\(workers)")
@@ -67,7 +67,7 @@ struct AWSOverrideTests {
         let rule = Ingress.Rule(transport: "tcp", from: 443, to: 443, source: .network("0.0.0.0/0"))
         let ingress = SharedIngress(name: id, rules: [rule], cluster: "other.example.com").ingress
         try await ingress.put([], over: nil, in: account)
-        let refused = await bench.run("update cluster")
+        let refused = await bench.run("update cluster").exited(1)
         #expect(refused.notes.contains("tcp:443 from 0.0.0.0/0 from another cluster"), "\(refused.text)")
         try await ingress.remove(in: account)
     }

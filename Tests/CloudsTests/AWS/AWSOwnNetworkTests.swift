@@ -66,7 +66,7 @@ struct AWSOwnNetworkTests {
                 ("172.31.0.0/20", "AWS adds no part of 172.31.0.0/16"),
             ] {
                 try await bench.succeed("replace --force -f a.yaml", input: Self.adding(network, to: plain))
-                #expect(await bench.run("update cluster").notes.contains(reason))
+                await bench.run("update cluster").expectRefusal(reason)
             }
             try await bench.succeed("replace --force -f a.yaml", input: plain)
             try await bench.converge()
@@ -85,12 +85,14 @@ struct AWSOwnNetworkTests {
             ("172.20.1.0/24", "[0]: 172.20.1.0/24 overlaps"), ("100.64.0.0/16", "[0]: 100.64.0.0/16 overlaps"),
             ("172.21.0.0/16, 172.21.0.0/24", "[1]: 172.21.0.0/24 overlaps"),
         ] {
-            let refused = await bench.run("replace --force -f a.yaml", input: Self.adding(networks, to: plain))
+            let refused = await bench.run("replace --force -f a.yaml", input: Self.adding(networks, to: plain)).exited(
+                1
+            )
             #expect(refused.notes.contains("spec.additionalNetworkCIDRs\(reason)"), "\(refused.text)")
         }
         // The example has to be one that AWS adds to the default network.
-        #expect(await bench.run("set cluster spec.additionalNetworkCIDRs=far").notes.contains("such as 172.21.0.0/16"))
-        let outside = await bench.run("set cluster spec.subnets[0].cidr=172.25.0.0/20")
+        await bench.run("set cluster spec.additionalNetworkCIDRs=far").expectRefusal("such as 172.21.0.0/16")
+        let outside = await bench.run("set cluster spec.subnets[0].cidr=172.25.0.0/20").exited(1)
         #expect(outside.notes.contains("or of one of additionalNetworkCIDRs"), "\(outside.text)")
     }
 

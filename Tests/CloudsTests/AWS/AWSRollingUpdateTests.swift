@@ -59,7 +59,7 @@ struct AWSRollingUpdateTests {
             bench.wire.inject(AWSWire.Faults(denied: "CreateLaunchTemplateVersion"))
             #expect(await world.run("update cluster --yes").code != 0)
             bench.wire.inject(AWSWire.Faults())
-            #expect(await world.run(Self.roll).notes.contains("instance group nodes does not launch its machines as"))
+            await world.run(Self.roll).expectRefusal("instance group nodes does not launch its machines as")
             try await world.succeed("update cluster --yes")
             #expect(try await world.succeed("get instances").ranges(of: reason).count == 2)
             let old = await world.machines(.node).sorted()
@@ -116,7 +116,7 @@ struct AWSRollingUpdateTests {
             try await world.expectTidy(workers: 3)
 
             bench.wire.inject(AWSWire.Faults())
-            let refused = await world.run("\(Self.roll) --force --instance-group bastions")
+            let refused = await world.run("\(Self.roll) --force --instance-group bastions").exited(1)
             #expect(refused.notes.contains("terminate a bastion in the cloud"), "\(refused.text)")
             let left = try await bench.left()
             #expect(bastions.count == 1 && bastions.isSubset(of: left))

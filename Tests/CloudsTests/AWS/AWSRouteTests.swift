@@ -38,7 +38,7 @@ struct AWSRouteTests {
             let theirs = AdditionalRoute(table: table.name, destination: "10.2.0.0/16", target: first)
             _ = try await bench.client.call(.ec2, "CreateRoute", theirs.parameters(in: .string(table.id)))
             try await declare("{cidr: 10.2.0.0/16, target: \(second)}", from: "")
-            #expect(await bench.run("update cluster").notes.contains("somebody else's route to 10.2.0.0/16"))
+            await bench.run("update cluster").expectRefusal("somebody else's route to 10.2.0.0/16")
 
             try await declare("{cidr: 10.1.0.0/16, target: \(second)}", from: "pl-2")
             try await bench.succeed("update cluster --yes")

@@ -31,7 +31,7 @@ struct AWSSharedAccountTests {
                 "AccessKeyId"
             ]
             for line in ["update cluster --yes", "delete cluster --yes"] {
-                #expect(await elsewhere.run(line).notes.contains("was built in the account 123456789012"))
+                await elsewhere.run(line).expectRefusal("was built in the account 123456789012")
             }
 
             let before = try await bench.left(withParts: true)
@@ -69,8 +69,8 @@ struct AWSSharedAccountTests {
                 "AttachVolume",
                 ["VolumeId": .string(ids[0]), "InstanceId": .string(machine.id), "Device": "/dev/xvdu"]
             )
-            #expect(await bench.run("delete cluster --yes").notes.contains(copy))
-            let refusal = await bench.run("update cluster --yes").notes
+            await bench.run("delete cluster --yes").expectRefusal(copy)
+            let refusal = await bench.run("update cluster --yes").exited(1).notes
             #expect(
                 refusal.contains("\(copy) is not in use") && refusal.contains("\(ids[0]) is in use by \(machine.id)"),
                 "\(refusal)"
@@ -132,7 +132,7 @@ struct AWSSharedAccountTests {
                     #"{"Version":"2012-10-17","Statement":[{"Effect":"Allow","Action":"s3:GetObject","Resource":"*"}]}"#,
             ]
             try await client.call(.iam, "PutRolePolicy", policy)
-            let blocked = await bench.run("delete cluster --yes")
+            let blocked = await bench.run("delete cluster --yes").exited(1)
             #expect(blocked.notes.contains("the inline policy theirs"), "\(blocked.text)")
             #expect(!blocked.output.contains(/role:nodes\S+\tok/), "\(blocked.text)")
             try await client.call(

@@ -137,23 +137,21 @@ struct AWSTerminationTests {
 
             let theirs: JSONValue = ["Name": .string(Self.rules[0]), "EventPattern": #"{"source": ["theirs"]}"#]
             try await bench.client.json(.events, "PutRule", theirs)
-            #expect(await bench.run("update cluster").notes.contains("belongs to somebody else"))
+            await bench.run("update cluster").expectRefusal("belongs to somebody else")
         }
     }
 
     @Test("fields without an effect are refused by name") func refusals() async throws {
         let bench = AWSBench(endpoint: "http://127.0.0.1:1")
         try await bench.succeed(Self.create)
-        let idle = await bench.run("\(Self.field).enableRebalanceDraining=true").notes
+        let idle = await bench.run("\(Self.field).enableRebalanceDraining=true").exited(1).notes
         #expect(idle.contains("spec.nodeTerminationHandler: has no effect without enabled: true"))
-        let empty = await bench.run("\(Self.field)={}").notes
+        let empty = await bench.run("\(Self.field)={}").exited(1).notes
         #expect(empty.contains("has no effect without enabled: true; set that, or enabled: false"))
         try await bench.succeed("\(Self.field).enabled=false")
         try await bench.succeed("\(Self.field).enabled=true")
-        #expect(
-            await bench.run("\(Self.field).podTerminationGracePeriod=-2").notes.contains(
-                "podTerminationGracePeriod: must be"
-            )
+        await bench.run("\(Self.field).podTerminationGracePeriod=-2").expectRefusal(
+            "podTerminationGracePeriod: must be"
         )
     }
 }

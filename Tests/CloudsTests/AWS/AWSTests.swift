@@ -52,10 +52,10 @@ struct AWSTests {
             #expect(try await bench.succeed("get instances").matches(of: /running/).count == 5)
             try await bench.succeed("delete instancegroup more --yes")
             #expect(try await bench.left().count == Self.resourceCount)
-            #expect(await bench.run("update cluster --target terraform").notes.contains("managed by the target direct"))
+            await bench.run("update cluster --target terraform").expectRefusal("managed by the target direct")
             try #require(await bench.edit("cluster", "172.20.0.0/16", "172.20.0.0/17").code == 0)
-            #expect(await bench.run("update cluster --yes").notes.contains("spec.networkCIDR"))
-            let elsewhere = await bench.run("delete cluster --external --region eu-west-1 --yes")
+            await bench.run("update cluster --yes").expectRefusal("spec.networkCIDR")
+            let elsewhere = await bench.run("delete cluster --external --region eu-west-1 --yes").exited(1)
             #expect(elsewhere.notes.contains("is not in eu-west-1"), "\(elsewhere.text)")
             try await bench.counted("delete cluster --yes", atMost: 77)
             #expect(try await bench.left() == [])
@@ -86,7 +86,7 @@ struct AWSTests {
             let image = "image: 136693071363/debian-13-amd64-*"
             let new = field.hasPrefix("image") ? field : "\(image)\n  \(field)"
             try #require(await bench.edit("ig nodes", image, new).code == 0)
-            let refused = await bench.run("update cluster --yes")
+            let refused = await bench.run("update cluster --yes").exited(1)
             #expect(
                 refused.notes.contains("InstanceGroup nodes: spec.\(field.prefix { $0 != ":" }): "),
                 "\(refused.text)"
@@ -114,7 +114,7 @@ struct AWSTests {
         try await AWSBench.lint(templateIn: out)
 
         try "# mine".write(toFile: "\(out)/kubernetes.tf", atomically: true, encoding: .utf8)
-        let refused = await bench.run("update cluster --target terraform --out \(out) --yes")
+        let refused = await bench.run("update cluster --target terraform --out \(out) --yes").exited(1)
         #expect(refused.notes.contains("was not written for this cluster"))
     }
 
@@ -128,7 +128,7 @@ struct AWSTests {
             bench.wire.inject(
                 AWSWire.Faults(throttles: true, losesResponses: true, lag: 3, denied: "CreateLaunchTemplate")
             )
-            let denied = await bench.run("update cluster --yes")
+            let denied = await bench.run("update cluster --yes").exited(1)
             #expect(denied.notes.contains(#""Action": "ec2:CreateLaunchTemplate""#), "\(denied.text)")
             bench.wire.inject(AWSWire.Faults(losesResponses: true, lag: 3))
             try await bench.succeed("update cluster --yes")

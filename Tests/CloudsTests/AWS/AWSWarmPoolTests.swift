@@ -162,7 +162,7 @@ struct AWSWarmPoolTests {
         try await AWSBench.run { bench in
             let world = try await AWSFleetWorld(bench, zones: ["a"], workers: 1)
             func digest() async throws -> String {
-                let printed = await world.run("reconcile cluster").text
+                let printed = await world.run("reconcile cluster").exited(0).text
                 let found = printed.firstMatch(of: #/--expect-plan [0-9a-f]{64}/#).map { String($0.output) }
                 return try #require(found, "\(printed)")
             }
@@ -200,7 +200,7 @@ struct AWSWarmPoolTests {
             (specs(base, nodes: "warmPool: {lifecycleHookTimeout: 9}"), "lifecycleHookTimeout: is not supported"),
         ]
         for example in cases {
-            let text = await bench.run("replace --force -f specs.yaml", input: example.specs).text
+            let text = await bench.run("replace --force -f specs.yaml", input: example.specs).exited(1).text
             #expect(text.contains(example.refusal), "\(text)")
         }
     }

@@ -39,8 +39,8 @@ struct UnreachableAWSTests {
             warned.code == 0 && warned.notes.contains("warning: ") && warned.notes.contains(remedy),
             "\(warned.text)"
         )
-        #expect(await !AWSBench(endpoint: bench.endpoint).run(create).notes.contains(remedy))
-        let refused = await bench.run("update cluster")
+        #expect(await !AWSBench(endpoint: bench.endpoint).run(create).exited(0).notes.contains(remedy))
+        let refused = await bench.run("update cluster").exited(1)
         #expect(refused.notes.contains("machines on AWS cannot read the state store file:///state"), "\(refused.text)")
         #expect(bench.wire.takeCalls() == [])
     }

@@ -12,8 +12,8 @@ struct WideNetworkTests {
     @Test("it needs an existing VPC, and subnets that AWS allows") func declared() async throws {
         let bench = AWSBench(endpoint: "http://127.0.0.1:1")
         let create = "create cluster --zones us-east-1a --network-cidr 10.0.0.0/12"
-        #expect(await bench.run(create).notes.contains("spec.networkCIDR: 10.0.0.0/12 cannot be a VPC"))
-        #expect(await bench.run("\(create) --network-id vpc-1").notes.contains("is too large for a subnet"))
+        await bench.run(create).expectRefusal("spec.networkCIDR: 10.0.0.0/12 cannot be a VPC")
+        await bench.run("\(create) --network-id vpc-1").expectRefusal("is too large for a subnet")
         try await bench.succeed("\(create) --network-id vpc-1 --subnets subnet-1")
     }
 

@@ -56,7 +56,7 @@ struct CloudArchitectureTests {
             let mixed = try await bench.edit("ig nodes", "role: Node", policy).notes
             #expect(mixed.contains("spec.mixedInstancesPolicy.instances[1]: m5.large is not for arm64"))
             try await bench.succeed("set ig \(controlPlane) spec.machineType=m7g.large")
-            #expect(await bench.run("update cluster").notes.contains("such as 136693071363/debian-13-arm64-*"))
+            await bench.run("update cluster").expectRefusal("such as 136693071363/debian-13-arm64-*")
 
             // The running control plane keeps its files, and the pattern matches the images of both.
             try await bench.succeed("set ig \(controlPlane) spec.image=136693071363/debian-13-*")

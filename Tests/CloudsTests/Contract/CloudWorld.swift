@@ -97,6 +97,7 @@ private struct MortalWire: HTTPClient {
 struct CloudWorld: World {
     /// A command that has failed.
     struct Refusal: Error, CustomStringConvertible {
+        let code: Int32
         let description: String
     }
 
@@ -144,13 +145,15 @@ struct CloudWorld: World {
         wire.secrets.check(transcript.output + transcript.notes, of: line, in: environment)
         let notes = transcript.notes.split(separator: "\n", omittingEmptySubsequences: false)
             .filter { !$0.hasPrefix("trace: ") }.joined(separator: "\n")
-        guard code == 0 else { throw Refusal(description: "\(line): \(notes)") }
+        guard code == 0 else { throw Refusal(code: code, description: "\(line): \(notes)") }
         return transcript.output
     }
 
     /// What a command that has to fail says.
-    func refusal(of line: String, input: String = "") async -> String {
-        do { return "\(line) has succeeded: \(try await run(line, input: input))" } catch { return "\(error)" }
+    func refusal(of line: String, input: String = "", at source: SourceLocation = #_sourceLocation) async -> String {
+        let refusal = await #expect(throws: Refusal.self, sourceLocation: source) { try await run(line, input: input) }
+        #expect(refusal?.code == 1, "\(line)", sourceLocation: source)
+        return refusal?.description ?? ""
     }
 }
 

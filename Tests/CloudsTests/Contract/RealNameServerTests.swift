@@ -127,9 +127,10 @@ struct RealNameServerTests {
                 if !key.isEmpty {
                     try await world.run("create secret tsig-key --for control-plane -f key", input: key)
                 }
-                let said = await world.refusal(of: "update cluster")
+                let isAccepted = line.hasPrefix("Must")
+                let said = try await isAccepted ? world.run("update cluster") : world.refusal(of: "update cluster")
                 #expect(said.contains(line) && !said.contains("cGxhbnRl"), "\(said)")
-                guard line.hasPrefix("Must") else { continue }
+                guard isAccepted else { continue }
                 try await world.run("update cluster --target store --yes")
                 try await world.run("create secret tsig-key --for control-plane --force -f key", input: wrong)
                 #expect(await world.refusal(of: "update cluster").contains("does not accept the TSIG key"))

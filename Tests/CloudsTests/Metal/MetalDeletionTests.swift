@@ -8,7 +8,7 @@ import Testing
     private static let delete = "delete instance --name demo.example.com"
 
     @Test func aMachineKeepsItsClaimsAndNeedsNoAnnotation() async throws {
-        var bench = try await Bench.withMetal()
+        let bench = try await Bench.withMetal()
         try await bench.exportJoin("--instance-group nodes --host 10.0.0.7 --machine rack2")
         let term: JSONValue = [
             "matchExpressions": [["key": "kubernetes.io/hostname", "operator": "In", "values": ["rack2"]]]

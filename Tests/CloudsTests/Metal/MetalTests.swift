@@ -142,7 +142,9 @@ import Testing
         var bench = try await Bench.withMetal()
         try await bench.exportJoin("--instance-group control-plane-a --host 10.0.0.2 --machine first")
         #expect(
-            await bench.run("validate cluster demo.example.com").text.contains("--instance-group nodes --host ADDRESS")
+            await bench.run("validate cluster demo.example.com").exited(2).text.contains(
+                "--instance-group nodes --host ADDRESS"
+            )
         )
         try await bench.exportJoin()
         #expect(try await bench.succeed("update cluster demo.example.com").contains("No changes"))
@@ -184,7 +186,7 @@ import Testing
         var bench = Bench()
         bench.environment["KOPSLITE_RELEASES"] = RepositoryHTTP.url
         bench.fileRepository.lacking = ["/binaries/", "/kopslite/"]
-        let refused = await bench.run(Bench.createMetal, "--yes")
+        let refused = await bench.run(Bench.createMetal, "--yes").exited(1)
         for name in ["cni-plugins", "etcd-v3.5.26", "amd64/nodeup", "amd64/protokube"] {
             #expect(refused.notes.contains(name), "\(refused.text)")
         }
@@ -214,29 +216,31 @@ import Testing
         try await bench.store.write([3], to: bench.store.list(layout.agent(protokube.sha256))[1], when: .always)
         #expect(await refusalCode { _ = try await agents.read(protokube) } == "agent-damaged")
         #expect(
-            await bench.run("validate cluster demo.example.com --whole-store").text.contains(
+            await bench.run("validate cluster demo.example.com --whole-store").exited(2).text.contains(
                 "agents/\(protokube.sha256)"
             )
         )
         await bench.store.remove(try await bench.store.list(layout.agent(protokube.sha256))[1], when: .always)
-        #expect(await bench.run("validate cluster demo.example.com").text.contains("agents/\(protokube.sha256)"))
+        #expect(
+            await bench.run("validate cluster demo.example.com").exited(2).text.contains("agents/\(protokube.sha256)")
+        )
         try await bench.succeed("update cluster demo.example.com --yes")
         #expect(try await agents.read(protokube).count == 5 << 20)
     }
 
     @Test("a deleted machine's name is not given away, and validate fails if its node comes back")
     func deletedMachine() async throws {
-        var bench = try await Bench.withMetal()
+        let bench = try await Bench.withMetal()
         try await bench.exportJoin()
         let node = TestKube.readyNode("nodes-1")
         bench.kube.nodes = [node]
         let complaint = "node \"nodes-1\" is not an enrolled machine"
-        #expect(await !bench.run("validate cluster demo.example.com").text.contains(complaint))
+        #expect(await !bench.run("validate cluster demo.example.com").exited(2).text.contains(complaint))
         try await bench.succeed("delete instance nodes-1 --name demo.example.com --yes")
         #expect(try await bench.exportJoin("--instance-group nodes --host 10.0.0.8").boot.instance == "nodes-2")
         // Its kubelet still runs, and registers it again.
         bench.kube.nodes = [node]
-        #expect(await bench.run("validate cluster demo.example.com").text.contains(complaint))
+        #expect(await bench.run("validate cluster demo.example.com").exited(2).text.contains(complaint))
     }
 
     @Test("machines that the list has lost are named, and their names are not given away")
@@ -245,7 +249,7 @@ import Testing
         try await bench.exportJoin()
         await bench.store.remove(try layout.addresses(), when: .always)
         #expect(try await bench.exportJoin("--instance-group nodes --host 10.0.0.8").boot.instance == "nodes-2")
-        let text = await bench.run("validate cluster demo.example.com").text
+        let text = await bench.run("validate cluster demo.example.com").exited(2).text
         #expect(text.contains("join/node/nodes-1.json") && !text.contains("nodes-2.json"), "\(text)")
     }
 }

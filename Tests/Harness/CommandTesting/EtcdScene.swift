@@ -86,7 +86,7 @@ struct EtcdScene {
     ///
     /// `events` tells whether the etcd cluster `events` is still declared.
     mutating func shrink(members: Bool = true, events: Bool = true) async throws {
-        var text = await bench.run("get all \(Self.cluster) -o yaml").output
+        var text = await bench.run("get all \(Self.cluster) -o yaml").exited(0).output
         for name in ["b", "c"] {
             let member = "    - instanceGroup: control-plane-local-\(name)\n      name: \(name)\n"
             try #require(text.contains(member), "\(text)")

@@ -101,7 +101,10 @@ actor Fleet: MachineControl {
         var hooks = TestKube.Hooks()
         hooks.before = { [weak self] in try await self?.admit($0) }
         hooks.after = { [weak self] in await self?.notice($0) }
-        hooks.proxy = { [weak self] in $0.hasSuffix("/proxy/control-planes") ? await self?.survey ?? .null : .null }
+        hooks.proxy = { [weak self] path in
+            guard let self, path.hasSuffix("/proxy/control-planes") else { return .null }
+            return await self.survey
+        }
         hooks.text = { "served at \($0)\n" }
         api.hooks = hooks
         api.require(available: 2, withLabel: "app", "web")
@@ -392,7 +395,7 @@ actor Fleet: MachineControl {
             pod["metadata"]?["namespace"] = "default"
             api.edit("pods") { $0.append(pod) }
         }
-        let (nodes, names) = (nodes, Set(api.pods.map(\.objectName)))
+        let (nodes, names) = (self.nodes, Set(api.pods.map(\.objectName)))
         for node in nodes.keys.sorted() where machines[node] != nil && !names.contains("agent-\(node)") {
             start("agent-\(node)", on: node, ["ownerReferences": [["kind": "DaemonSet"]]])
         }

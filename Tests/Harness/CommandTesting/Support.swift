@@ -311,7 +311,7 @@ struct Bench: World {
 
     /// Edits an object as `get` prints it, and replaces it.
     mutating func edit(_ what: String, _ old: String, _ new: String) async throws {
-        let shown = await run("get \(what) --name demo.example.com -o yaml").output
+        let shown = await run("get \(what) --name demo.example.com -o yaml").exited(0).output
         try #require(shown.contains(old), "\(shown)")
         files["edited.yaml"] = shown.replacing(old, with: new)
         let replaced = await run("replace -f edited.yaml")

@@ -2,7 +2,7 @@
 import Core
 import Foundation
 import KubeAPI
-import Operations
+import NodeAPI
 import Synchronization
 
 @testable import ClusterState
@@ -81,12 +81,12 @@ final class TestKube: KubernetesAPI {
     var removals: [String] { changes.filter { $0.method == "DELETE" }.map(\.path) }
 
     /// Changes the objects of a kind in one step, past all hooks.
-    func edit(_ kind: String, _ body: (inout [JSONValue]) throws -> Void) rethrows {
+    func edit(_ kind: String, _ body: (inout [JSONValue]) -> Void) {
         precondition(Resource.groups[kind] != nil, "\(kind) are not served")
-        try state.withLock { state in
+        state.withLock { state in
             let old = state.objects[kind] ?? []
             var new = old
-            try body(&new)
+            body(&new)
             for index in new.indices {
                 if old.indices.contains(index) && old[index] == new[index] || old.contains(new[index]) { continue }
                 state.version += 1
@@ -207,11 +207,13 @@ final class TestKube: KubernetesAPI {
     }
 
     private func commit(_ request: Request, to resource: Resource, _ body: (inout [JSONValue]) throws -> Void) throws {
-        try edit(resource.kind) { objects in
+        var failure: (any Error)?
+        edit(resource.kind) { objects in
             var changed = objects
-            try body(&changed)
-            if resource.query["dryRun"] == nil { objects = changed }
+            do { try body(&changed) } catch { failure = error }
+            if failure == nil, resource.query["dryRun"] == nil { objects = changed }
         }
+        if let failure { throw failure }
         state.withLock { $0.changes.append(request) }
     }
 
@@ -240,8 +242,7 @@ extension JSONValue {
 
 /// What a path of the API names.
 private struct Resource {
-    /// The group of each kind that is served.
-    static let groups: [String: String] = [
+    private static let kindsByGroup: [String: String] = [
         "": "configmaps endpoints events namespaces nodes persistentvolumeclaims persistentvolumes pods resourcequotas"
             + " secrets serviceaccounts services",
         "admissionregistration.k8s.io":
@@ -250,7 +251,10 @@ private struct Resource {
         "coordination.k8s.io": "leases", "discovery.k8s.io": "endpointslices",
         "networking.k8s.io": "ingresses networkpolicies", "policy": "poddisruptionbudgets",
         "storage.k8s.io": "storageclasses volumeattachments",
-    ].reduce(into: [:]) { (groups: inout [String: String], entry: (key: String, value: String)) in
+    ]
+
+    /// The group of each kind that is served.
+    static let groups: [String: String] = kindsByGroup.reduce(into: [:]) { groups, entry in
         for kind in entry.value.split(separator: " ") { groups[String(kind)] = entry.key }
     }
 
@@ -263,8 +267,7 @@ private struct Resource {
 
     /// Returns `nil` if the path is not served.
     init?(_ path: String) {
-        let halves = path.split(separator: "?", maxSplits: 1)
-        var steps = (halves.first ?? "").split(separator: "/").map(String.init)[...]
+        var steps = ArraySlice(path.prefix { $0 != "?" }.split(separator: "/").map { String($0) })
         guard let root = steps.popFirst(), let group = root == "apis" ? steps.popFirst() : root == "api" ? "" : nil,
             steps.popFirst()?.hasPrefix("v1") == true
         else { return nil }
@@ -276,7 +279,7 @@ private struct Resource {
         name = steps.popFirst()
         part = steps.popFirst()
         guard Self.groups[kind] == group else { return nil }
-        for pair in halves.dropFirst().flatMap({ $0.split(separator: "&") }) {
+        for pair in path.drop(while: { $0 != "?" }).dropFirst().split(separator: "&") {
             let (key, value) = Self.sides(of: pair)
             query[key] = value?.removingPercentEncoding
         }

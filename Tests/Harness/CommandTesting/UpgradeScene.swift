@@ -69,11 +69,7 @@ struct UpgradeScene {
     /// Runs a command that has to be refused without a write, and returns its complaint.
     @discardableResult
     func refused(_ line: String, saying words: String, at source: SourceLocation = #_sourceLocation) async -> String {
-        let writes = await bench.store.count
-        let result = await bench.run(line)
-        #expect(result.code == 1 && result.notes.contains(words), "\(line): \(result.text)", sourceLocation: source)
-        #expect(await bench.store.count == writes, sourceLocation: source)
-        return result.notes
+        await bench.refuse(line, saying: words, at: source)
     }
 
     /// The output of commands, for a golden file.

@@ -73,7 +73,7 @@ struct CreateAsInKopsTests {
 
     @Test func twoPathsOfOneFieldHaveToAgree() async throws {
         let both = "\(Self.create) -o json --set spec.api.publicName=a.b --set spec.masterPublicName="
-        #expect(await Bench().run(both + "c.d").notes.contains("are one field, but get different values"))
+        await Bench().refuse(both + "c.d", saying: "are one field, but get different values")
         try await Bench().output(
             of: both + "a.b --set spec.api.access=10.0.0.0/8 --set spec.kubernetesApiAccess=11.0.0.0/8"
         )

@@ -44,16 +44,11 @@ import Testing
     @Test func workersGetNoReleaseBeforeTheControlPlane() async throws {
         try await Bench.atHome { bench, _ in
             try await bench.output(of: "set cluster spec.kubernetesVersion=1.20.3")
-            #expect(
-                await bench.run("update cluster --instance-group nodes --yes").notes.contains(
-                    "cannot leave out the control plane"
-                )
+            await bench.refuse(
+                "update cluster --instance-group nodes --yes",
+                saying: "cannot leave out the control plane"
             )
-            #expect(
-                await bench.run("update cluster --instance-group node").notes.contains(
-                    "there is no instance group node"
-                )
-            )
+            await bench.refuse("update cluster --instance-group node", saying: "there is no instance group node")
             try await bench.output(of: "update cluster --instance-group-roles control-plane --yes")
             #expect(
                 await CurrentConfiguration(of: name, in: bench.repository)?.nodes["nodes"]?.kubernetesVersion
@@ -167,7 +162,7 @@ import Testing
     ])
     func theAPIIsReachedInTheChosenWay(option: String, complaint: String) async throws {
         try await Bench.atHome { bench, _ in
-            let result = await bench.run("validate cluster \(option)")
+            let result = await bench.run("validate cluster \(option)").exited(option.hasPrefix("--api-server") ? 1 : 2)
             #expect(result.text.contains(complaint))
         }
     }
@@ -207,8 +202,8 @@ import Testing
             let text = "kops_state_store: \(bench.environment.removeValue(forKey: "KOPS_STATE_STORE") ?? "")"
             try text.write(toFile: "\(home)/.kops.yaml", atomically: true, encoding: .utf8)
             bench.files["\(home)/.kops.yaml"] = text
-            #expect(await bench.asKops.run("get clusters").output.contains(name))
-            #expect(await bench.run("get clusters").text.contains("no state store given"))
+            #expect(await bench.asKops.run("get clusters").exited(0).output.contains(name))
+            #expect(await bench.run("get clusters").exited(1).text.contains("no state store given"))
         }
     }
 }

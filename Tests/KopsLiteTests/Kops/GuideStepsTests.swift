@@ -102,7 +102,7 @@ struct GuideStepsTests {
         let lenient = await bench.asKops.run("replace -f f")
         #expect(lenient.code == 0 && lenient.notes.contains("spec.role: is given twice"), "\(lenient.text)")
         #expect(await bench.run("replace -f f").code == 1)
-        #expect(await bench.asKops.run("replace -f two").notes.contains("put a line with ---"))
+        await bench.asKops.refuse("replace -f two", saying: "put a line with ---")
     }
 
     @Test(arguments: [

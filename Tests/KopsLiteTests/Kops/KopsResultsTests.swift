@@ -70,7 +70,7 @@ struct KopsResultsTests {
     func aFlagWithoutEffectGetsAWarning(flags: String, isWarned: Bool) async {
         var bench = Bench()
         bench.environment["KOPS_FEATURE_FLAGS"] = flags
-        #expect(await bench.asKops.run("version").notes.contains("KOPS_FEATURE_FLAGS") == isWarned)
-        #expect(await bench.run("version").notes.isEmpty)
+        #expect(await bench.asKops.run("version").exited(0).notes.contains("KOPS_FEATURE_FLAGS") == isWarned)
+        #expect(await bench.run("version").exited(0).notes.isEmpty)
     }
 }

@@ -53,7 +53,7 @@ import Testing
     func aBadPairWritesNothing(options: String, reason: String) async throws {
         let bench = try await declared()
         let before = try await bench.store.list(StoreKey(name))
-        #expect(await bench.run("create keypair kubernetes-ca --primary \(options)").notes.contains(reason))
+        await bench.refuse("create keypair kubernetes-ca --primary \(options)", saying: reason)
         #expect(try await bench.store.list(StoreKey(name)) == before)
     }
 
@@ -87,7 +87,7 @@ import Testing
             let options = "--name \(name) --keyring /dev/fd/\(pipe.readEnd.rawValue)"
             try await bench.output(of: "set cluster spec.kubelet.maxPods=7 \(options)")
             #expect(try await bench.output(of: "update cluster --yes \(options)").contains("publish generation 2"))
-            #expect(await bench.run("create keypair signing --force \(options)").notes.contains("which is a pipe"))
+            await bench.refuse("create keypair signing --force \(options)", saying: "which is a pipe")
         }
     }
 }

@@ -93,8 +93,12 @@ struct AWSTakeoverTests {
     }
 
     private func damagedStoresAreRefused(_ scene: KopsScene) async throws {
-        #expect(await scene.run("adopt cluster --from s3://discovery").text.contains("kops does not keep a cluster"))
-        let edited = await scene.run("\(scene.adopt) --unset spec.kubeAPIServer.apiAudiences")
+        #expect(
+            await scene.run("adopt cluster --from s3://discovery").exited(1).text.contains(
+                "kops does not keep a cluster"
+            )
+        )
+        let edited = await scene.run("\(scene.adopt) --unset spec.kubeAPIServer.apiAudiences").exited(1)
         #expect(
             edited.text.contains("the running cluster depends on spec.kubeAPIServer.apiAudiences"),
             "\(edited.text)"

@@ -36,7 +36,7 @@ extension KopsScene {
         #expect(leftOfKops.contains("in clear"))
         #expect(try await before.filter { $0.contains(" kubernetes.io/role/") }.isSubset(of: account.state()))
         try await expectCommitted()
-        #expect(await run("adopt cluster --abandon --yes").text.contains("cannot be given back"))
+        #expect(await run("adopt cluster --abandon --yes").exited(1).text.contains("cannot be given back"))
 
         try await replaceWorkers()
         #expect(try await objects.subtracting(lasting()).filter { !$0.hasPrefix("kops-controller-") } == [])

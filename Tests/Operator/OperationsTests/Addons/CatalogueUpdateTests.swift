@@ -119,7 +119,7 @@ struct CatalogueUpdateTests {
                 )
             )
             try await bench.edit("all", "    flannel: {}", "    kubenet: {}")
-            #expect(await bench.run(Self.update).notes.contains("cannot be changed from flannel"))
+            await bench.run(Self.update).expectRefusal("cannot be changed from flannel")
         }
     }
 }

@@ -84,7 +84,7 @@ import Testing
         var bench = try await declared(["addon.yaml": Self.configMap("old")])
         try await bench.succeed(Self.update)
         bench.fileRepository.elsewhere[Self.site + "addon.yaml"] = Self.configMap("new")
-        let plan = await bench.run("update cluster demo.example.com")
+        let plan = await bench.run("update cluster demo.example.com").exited(0)
         #expect(plan.output.contains(#"data.value: "old" -> "new""#), "\(plan.text)")
         try await bench.succeed(Self.update)
         #expect(try await published(by: bench) == ["addons/custom.addon.json": "new"])
@@ -188,10 +188,10 @@ import Testing
         var bench = try await declared([
             "addon.yaml": Self.channel(first), "a.yaml": Self.configMap("a"), "b.yaml": binding,
         ])
-        #expect(await bench.run("update cluster demo.example.com").output.contains("+ ConfigMap a"))
+        #expect(await bench.run("update cluster demo.example.com").exited(0).output.contains("+ ConfigMap a"))
         try await bench.succeed(Self.update)
         bench.fileRepository.elsewhere[Self.site + "addon.yaml"] = Self.channel(first, "name: b, manifest: b.yaml")
-        #expect(await bench.run("update cluster demo.example.com").output.contains("+ ClusterRoleBinding b"))
+        #expect(await bench.run("update cluster demo.example.com").exited(0).output.contains("+ ClusterRoleBinding b"))
     }
 
     @Test func aGroupIsDeletedWithoutTheSources() async throws {
@@ -231,7 +231,7 @@ import Testing
         try await bench.succeed(
             #"set cluster demo.example.com spec.addonOverrides=[{"name":"a","patches":[{"patch":{"kind":"ConfigMap"}}]}]"#
         )
-        #expect(await bench.run(Self.update).notes.contains("error: cannot read the add-on"))
+        await bench.refuse(Self.update, saying: "error: cannot read the add-on")
     }
 
     @Test func thePlanSaysWhatIsDeletedAndWhatStays() async throws {
@@ -243,11 +243,11 @@ import Testing
         bench.fileRepository.elsewhere[Self.site + "addon.yaml"] = Self.channel(
             "name: a, manifest: a.yaml, kubernetesVersion: '>1.30.0'"
         )
-        let omitted = await bench.run("update cluster demo.example.com")
+        let omitted = await bench.run("update cluster demo.example.com").exited(0)
         #expect(omitted.notes.contains("has no entry of a for Kubernetes 1.20.2"), "\(omitted.text)")
         #expect(omitted.output.contains("- ConfigMap a (stays in the cluster)"), "\(omitted.text)")
         try await bench.succeed("unset cluster demo.example.com spec.addons")
-        let removed = await bench.run("update cluster demo.example.com").output
+        let removed = await bench.run("update cluster demo.example.com").exited(0).output
         #expect(
             removed.contains("- ConfigMap a\n") && removed.contains("- Namespace b (stays in the cluster)"),
             "\(removed)"
@@ -256,7 +256,7 @@ import Testing
             "set cluster demo.example.com spec.addonOverrides[0].name=kube-proxy spec.addonOverrides[0].managed=false"
         )
         #expect(
-            await bench.run("update cluster demo.example.com").output.contains(
+            await bench.run("update cluster demo.example.com").exited(0).output.contains(
                 "- DaemonSet kube-system/kube-proxy (stays"
             )
         )
@@ -268,7 +268,7 @@ import Testing
         try await bench.succeed(Self.update)
         bench.fileRepository.elsewhere[Self.site + "addon.yaml"] = job.replacing("a: 1", with: "a: 2")
         #expect(
-            await bench.run("update cluster demo.example.com").notes.contains(
+            await bench.run("update cluster demo.example.com").exited(0).notes.contains(
                 "changes spec.template of Job j, which the API server refuses"
             )
         )

@@ -68,7 +68,7 @@ struct ArchitectureSurveyTests {
     @Test func localMachinesHaveTheArchitectureOfThisHost() async throws {
         let bench = try await Bench.withCluster()
         let annotation = "metadata.annotations.kopslite.io/architectures=arm64"
-        #expect(await bench.run("set ig nodes --name demo.example.com \(annotation)").notes.contains("must be amd64"))
+        await bench.refuse("set ig nodes --name demo.example.com \(annotation)", saying: "must be amd64")
     }
 
     @Test(

@@ -48,22 +48,14 @@ import Testing
         return bench
     }
 
-    private func expectRefusal(_ line: String, naming words: [String], in bench: Bench) async {
-        let writes = await bench.store.count
-        let result = await bench.run(line)
-        #expect(result.code == 1, "\(line): \(result.text)")
-        for word in words { #expect(result.notes.contains(word), "\(word): \(result.text)") }
-        #expect(await bench.store.count == writes)
-    }
-
     @Test("the suggested command accepts the files that were shown, names them, and accepts no others")
     func changedAgain() async throws {
         var bench = try await declared()
         let url = "\(RepositoryHTTP.url)/\(kubelet).sha256"
         bench.fileRepository.elsewhere[url] = "one".utf8.sha256
-        let accept = try #require(Remedy.commands(in: await bench.run(update).notes).first)
+        let accept = try #require(Remedy.commands(in: await bench.run(update).exited(1).notes).first)
         bench.fileRepository.elsewhere[url] = "two".utf8.sha256
-        await expectRefusal(accept, naming: ["changed again", "two".utf8.sha256], in: bench)
+        await bench.refuse(accept, saying: "changed again", "two".utf8.sha256)
         bench.fileRepository.elsewhere[url] = "one".utf8.sha256
         #expect(try await bench.succeed(accept).contains("accept: \(kubelet) has the SHA-256 \("one".utf8.sha256)"))
     }
@@ -90,7 +82,7 @@ import Testing
         var bench = try await declared()
         bench.fileRepository.replaced = file
         for line in [update, "get assets demo.example.com", "bundle demo.example.com --out /nowhere"] {
-            await expectRefusal(line, naming: ["/\(file) has the SHA-256 ", "repository, but "], in: bench)
+            await bench.refuse(line, saying: "/\(file) has the SHA-256 ", "repository, but ")
         }
     }
 
@@ -98,8 +90,7 @@ import Testing
     func agents() async throws {
         var bench = try await declared()
         bench.agents = ["nodeup": [3]]
-        let words = ["amd64/nodeup has", "amd64/protokube has", "nothing next to this program"]
-        await expectRefusal(update, naming: words, in: bench)
+        await bench.refuse(update, saying: "amd64/nodeup has", "amd64/protokube has", "nothing next to this program")
     }
 
     @Test("an upgrade gets neither an altered file nor a genuine one of an older release")
@@ -111,7 +102,7 @@ import Testing
         let (genuine, older) = (try digest(of: path), try digest(of: kubelet))
         for offered in ["altered".utf8.sha256, older] {
             bench.fileRepository.elsewhere["\(RepositoryHTTP.url)/\(path).sha256"] = offered
-            await expectRefusal(update, naming: ["\(path) has the SHA-256 \(offered)", genuine], in: bench)
+            await bench.refuse(update, saying: "\(path) has the SHA-256 \(offered)", genuine)
         }
         bench.fileRepository.elsewhere["\(RepositoryHTTP.url)/\(path).sha256"] = nil
         try await bench.succeed(update)
@@ -122,7 +113,7 @@ import Testing
         var bench = try await declared()
         bench.fileRepository.elsewhere["\(official)/\(kubelet).sha256"] = nil
         let genuine = try digest(of: kubelet)
-        await expectRefusal(update, naming: [genuine, "nothing at \(official)/\(kubelet).sha256"], in: bench)
+        await bench.refuse(update, saying: genuine, "nothing at \(official)/\(kubelet).sha256")
         #expect(
             try await bench.obey(update).map { $0.hasPrefix("\(update) --accept-new-digests --expect-digests ") } == [
                 true
@@ -137,7 +128,7 @@ import Testing
         bench.fileRepository.elsewhere["\(RepositoryHTTP.url)/assets.lock.json"] = """
             {"assets": [{"name": "pause", "kind": "image", "image": "pause:1", "path": "\(kubelet)", "sha256": "\(genuine)"}]}
             """
-        await expectRefusal(update, naming: [genuine, "no official site can confirm it"], in: bench)
+        await bench.refuse(update, saying: genuine, "no official site can confirm it")
     }
 
     @Test("only the repositories that the operator names need no witness")
@@ -145,7 +136,7 @@ import Testing
         var bench = try await declared()
         bench.fileRepository.replaced = "kubelet"
         bench.environment["KOPSLITE_TRUSTED_REPOSITORIES"] = "http://10.0.0.1"
-        await expectRefusal(update, naming: [kubelet], in: bench)
+        await bench.refuse(update, saying: kubelet)
         bench.environment["KOPSLITE_TRUSTED_REPOSITORIES"] = "http://10.0.0.1 \(RepositoryHTTP.url)/"
         try await bench.succeed(update)
     }
@@ -162,7 +153,7 @@ import Testing
         bench.fileRepository.elsewhere[url] = locks[0]
         try await bench.succeed(update)
         bench.fileRepository.elsewhere[url] = locks[1]
-        await expectRefusal(update, naming: [kubelet, "another size"], in: bench)
+        await bench.refuse(update, saying: kubelet, "another size")
     }
 
     @Test("a file with an odd path is left out", arguments: ["../odd.tar", "/odd.tar", "a/odd.tar?b", "a b/odd.tar"])

@@ -55,8 +55,10 @@ struct EarlierSpecTests {
             "export kubeconfig --admin --kubeconfig /dev/null", "delete cluster",
         ]
         for line in lines { try await bench.succeed(line) }
-        #expect(await bench.run("validate cluster").output.contains("INSTANCE GROUPS"))
-        let remedy = try #require(await bench.run("update cluster --yes").notes.firstMatch(of: /kopslite (unset .*)/))
+        #expect(await bench.run("validate cluster").exited(2).output.contains("INSTANCE GROUPS"))
+        let remedy = try #require(
+            await bench.run("update cluster --yes").exited(1).notes.firstMatch(of: /kopslite (unset .*)/)
+        )
         try await bench.succeed(remedy.1.replacing("'", with: "").description)
         try await bench.succeed("update cluster --yes")
     }
@@ -70,7 +72,7 @@ struct EarlierSpecTests {
             to: ClusterLayout(clusterName: name).instanceGroup("nodes"),
             when: .always
         )
-        let remedies = await bench.run("update cluster").notes.matches(of: /kopslite (unset .*)/)
+        let remedies = await bench.run("update cluster").exited(1).notes.matches(of: /kopslite (unset .*)/)
         #expect(remedies.count == 2)
         for remedy in remedies { try await bench.succeed(String(remedy.1)) }
         try await bench.succeed("update cluster --yes")
@@ -84,7 +86,7 @@ struct EarlierSpecTests {
             "second": seen.replacing(#""maxSize" : 1"#, with: #""maxSize" : 3"#),
         ]
         for _ in 1...2 { try await bench.succeed("replace -f first") }
-        #expect(await bench.run("replace -f second").notes.contains("has been changed since the file was made"))
+        await bench.refuse("replace -f second", saying: "has been changed since the file was made")
         bench.files["copy"] = seen.replacing(#""name" : "nodes""#, with: #""name" : "more""#)
         try await bench.succeed("replace -f copy")
         let kept = try await bench.succeed("get ig nodes -o yaml")

@@ -72,7 +72,7 @@ import Testing
         let spec = try StoreKey("\(Self.name)/spec/cluster.json")
         try await bench.store.remove(spec, when: .always)
         try await bench.store.remove(try StoreKey("\(Self.name)/generations/2/manifest.json"), when: .always)
-        let notes = await bench.run(Self.update).notes
+        let notes = await bench.run(Self.update).exited(1).notes
         #expect(notes.contains("generations/N/objects/spec"), "\(notes)")
         let older = try await bench.store.read(StoreKey("\(Self.name)/generations/1/objects/spec/cluster.json"))
         bench.files["FILE"] = String(decoding: older?.bytes ?? [], as: UTF8.self)
@@ -96,7 +96,7 @@ import Testing
     func lists() async throws {
         let (bench, _) = try await Bench.withMachine()
         try await bench.store.remove(try StoreKey("\(Self.name)/generations/1/manifest.json"), when: .always)
-        #expect(await bench.run("log \(Self.name)").notes.contains("the generation before 2 is lost"))
+        #expect(await bench.run("log \(Self.name)").exited(0).notes.contains("the generation before 2 is lost"))
         try await bench.store.remove(try StoreKey("\(Self.name)/spec/cluster.json"), when: .always)
         #expect(try await bench.obey("get clusters") == ["revert 2 --name \(Self.name) --yes"])
     }
@@ -193,7 +193,7 @@ import Testing
             try await bench.report(status)
         }
         let before = machine.followed?.number ?? 0
-        #expect(await bench.run("update cluster \(Self.name)").output.contains("\n  generation\n    ! "))
+        #expect(await bench.run("update cluster \(Self.name)").exited(0).output.contains("\n  generation\n    ! "))
         for line in ["log \(Self.name)", "get keypairs \(Self.name)", Self.update] { try await bench.obey(line) }
         try await expectSound(bench, &machine, damage.rawValue)
         #expect(machine.followed?.number ?? 0 > before)
@@ -222,7 +222,7 @@ import Testing
         var status = AgentStatus.sample("nodes-1", .converged)
         status.generation = .max
         try await bench.report(status)
-        #expect(await bench.run("update cluster \(Self.name)").output == "No changes need to be applied\n")
+        #expect(await bench.run("update cluster \(Self.name)").exited(0).output == "No changes need to be applied\n")
     }
 
     @Test("a revert that fails to publish leaves the specs unchanged")
@@ -253,16 +253,16 @@ import Testing
         let layout = ClusterLayout(clusterName: Self.name)
         let lost = try layout.secret(KeysetName.frontProxy, for: .controlPlane)
         for key in [lost, try layout.manifest(2)] { try await bench.store.remove(key, when: .always) }
-        let report = await bench.run("validate cluster \(Self.name)").output
+        let report = await bench.run("validate cluster \(Self.name)").exited(2).output
         #expect(report.contains("the manifest of") && report.contains("private keys of front-proxy-ca"), "\(report)")
         for hint in Remedy.commands(in: report).filter({ !$0.hasPrefix("validate") && !$0.hasPrefix("toolbox") }) {
             try await bench.obey(hint)
         }
-        let rest = await bench.run("validate cluster \(Self.name)").output.split(separator: "\n")
+        let rest = await bench.run("validate cluster \(Self.name)").exited(2).output.split(separator: "\n")
         #expect(rest.filter { $0.contains("Store") }.map { $0.hasSuffix("the history ends there") } == [true])
         // Without any trusted keys nothing can be verified, which must be reported too.
         for key in [try layout.trust(), try layout.keyring()] { try await bench.store.remove(key, when: .always) }
-        #expect(await bench.run("validate cluster \(Self.name)").output.contains("Store"))
+        #expect(await bench.run("validate cluster \(Self.name)").exited(2).output.contains("Store"))
     }
 
     @Test(
@@ -310,7 +310,7 @@ import Testing
         try await publishOver(bench, signers: keyring.signing)
         let followed = try await bench.obey(Self.update)
         #expect(followed.first == "create keypair signing --name \(Self.name)", "\(followed)")
-        #expect(await bench.run("update cluster \(Self.name)").output == "No changes need to be applied\n")
+        #expect(await bench.run("update cluster \(Self.name)").exited(0).output == "No changes need to be applied\n")
         #expect(await bench.run("log \(Self.name)").code == 0)
     }
 }

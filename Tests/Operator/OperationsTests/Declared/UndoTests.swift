@@ -34,19 +34,19 @@ import Testing
         let grown = await bench.run(
             "create cluster \(Self.name) --node-count 1 --control-plane-count 3 --dry-run -o yaml --file-repository",
             RepositoryHTTP.url
-        )
+        ).exited(0)
         bench.files["three"] = grown.output.replacing("100.64.0.0/10", with: "10.128.0.0/10")
         #expect(await bench.run("replace -f three").code == 0)
         let refused = await bench.run(Self.update)
         #expect(refused.code == 1 && refused.notes.contains("spec.podCIDR"), "\(refused.text)")
         let undo = try #require(Remedy.commands(in: refused.notes).first)
-        #expect(await bench.run(String(undo.dropLast(" --yes".count))).output.contains("was never published"))
-        let undone = await bench.run(undo)
+        #expect(await bench.run(String(undo.dropLast(" --yes".count))).exited(0).output.contains("was never published"))
+        let undone = await bench.run(undo).exited(0)
         for group in ["b", "c"] {
             let name = "spec/instancegroups/control-plane-local-\(group).json"
             #expect(undone.output.contains("delete \(name): it was never published"), "\(undone.text)")
         }
-        #expect(await bench.run(Self.update).output == Self.unchanged)
+        #expect(await bench.run(Self.update).exited(0).output == Self.unchanged)
     }
 
     @Test("an interrupted revert is finished by running it again", .tier(.integration))
@@ -54,7 +54,7 @@ import Testing
         var bench = try await bench("")
         let repository = ClusterRepository(store: bench.store)
         let before = try await repository.declared(Self.name).mapValues(\.bytes)
-        let group = await bench.run("get ig nodes --name \(Self.name) -o yaml").output
+        let group = await bench.run("get ig nodes --name \(Self.name) -o yaml").exited(0).output
         bench.files["extra"] = group.replacing("name: nodes\n", with: "name: extra\n")
         #expect(await bench.run("create -f extra").code == 0)
         try await bench.edit("instancegroups nodes", "  maxSize: 1\n  minSize: 1", "  maxSize: 2\n  minSize: 2")
@@ -105,7 +105,7 @@ import Testing
         for machine in ["control-plane-local-a-1", "nodes-1"] { try await bench.report(.sample(machine, .converged)) }
         try await bench.edit("all", "nonMasqueradeCIDR: 100.64.0.0/10", "nonMasqueradeCIDR: 10.128.0.0/10")
         try await bench.obey("update cluster \(Self.name) --target store --yes")
-        #expect(await bench.run("update cluster \(Self.name) --target store").output == Self.unchanged)
+        #expect(await bench.run("update cluster \(Self.name) --target store").exited(0).output == Self.unchanged)
         #expect(await bench.cloud.log.isEmpty)
         let refused = await bench.run("toolbox exec nodes-1 --name \(Self.name) -- nodeup apply")
         #expect(refused.code == 1 && refused.notes.contains("do this on the machine"), "\(refused.text)")

@@ -105,7 +105,7 @@ struct DriftTests {
     func truncated() async throws {
         let many = (0..<250).map { DriftReport.Difference(id: "file:/\($0)", action: .remove, changes: []) }
         let bench = try await bench(nodes: 1, report("nodes-1", many, digit: "a"))
-        let result = await bench.run("get drift demo.example.com")
+        let result = await bench.run("get drift demo.example.com").exited(2)
         #expect(result.output.contains("\nand 50 more\n"))
         #expect(result.output.contains("aaaaaaaaaaaa\t1\t250\t12m\tnodes-1\n"))
     }

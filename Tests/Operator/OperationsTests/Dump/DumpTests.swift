@@ -249,7 +249,7 @@ import Testing
 
     @Test func anUnknownClusterIsRefused() async throws {
         let bench = try await Bench.withCluster()
-        #expect(await bench.run("toolbox dump other.example.com").notes.contains("there is no cluster other"))
+        await bench.refuse("toolbox dump other.example.com", saying: "there is no cluster other")
     }
 
     @Test(arguments: [

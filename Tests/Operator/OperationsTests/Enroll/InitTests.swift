@@ -132,10 +132,10 @@ import Testing
     @Test func laterCommandsFindTheClusterButDoNotDeleteIt() async throws {
         let bench = try await joined()
         let warning = "all backups are on this machine's own disk"
-        #expect(await bench.run("validate cluster").output.contains(warning))
+        #expect(await bench.run("validate cluster").exited(2).output.contains(warning))
         try await bench.succeed("set cluster spec.etcdClusters[0].backups.backupStore=s3://second/backups")
         let validated = await bench.run("validate cluster")
         #expect(validated.code == 2 && !validated.output.contains(warning), "\(validated.text)")
-        #expect(await bench.run("delete cluster --yes").notes.contains("no cluster given"))
+        await bench.refuse("delete cluster --yes", saying: "no cluster given")
     }
 }

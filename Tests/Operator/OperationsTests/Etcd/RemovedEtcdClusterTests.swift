@@ -24,7 +24,7 @@ import Testing
     func deleted() async throws {
         let scene = try await scene()
         let command = "delete instance control-plane-local-a-1 --name demo.example.com"
-        let plan = await scene.bench.run(command)
+        let plan = await scene.bench.run(command).exited(0)
         #expect(plan.output.contains("etcd main has no other member") && !plan.output.contains("events"))
         #expect(await scene.bench.run(command, "--yes").code == 0)
     }

@@ -65,7 +65,7 @@ import Testing
         var protokube = AgentStatus.sample(Self.machines[0], .converged, agent: "protokube")
         protokube.generation = 1
         try await bench.report(protokube)
-        #expect(await bench.run(watch).notes.contains("still runs generation 0, but 1 is current"))
+        await bench.refuse(watch, saying: "still runs generation 0, but 1 is current")
         for machine in Self.machines { try await report(machine, at: 1, bench) }
         #expect(await bench.run(watch).code == 0)
     }

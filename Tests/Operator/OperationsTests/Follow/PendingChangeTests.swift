@@ -7,9 +7,11 @@ import Testing
 @Suite struct PendingChangeTests {
     @Test func aRevertShowsWhatItDiscards() async throws {
         let bench = try await Bench.withGeneration()
-        #expect(await bench.run("revert 1 --name demo.example.com").notes.isEmpty)
+        #expect(await bench.run("revert 1 --name demo.example.com").exited(0).notes.isEmpty)
         try await bench.succeed("set cluster demo.example.com spec.kubelet.maxPods=44")
-        #expect(await bench.run("revert 1 --name demo.example.com").notes.contains("+ spec.kubelet.maxPods: 44"))
+        #expect(
+            await bench.run("revert 1 --name demo.example.com").exited(0).notes.contains("+ spec.kubelet.maxPods: 44")
+        )
     }
 
     @Test func theDeclarationIsShownByItsFields() async throws {

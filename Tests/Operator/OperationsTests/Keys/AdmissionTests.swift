@@ -91,7 +91,7 @@ import Testing
             try await admission.grant(genuine, to: #require(await admission.request()))
         }
         #expect(keys == genuine)
-        let text = await bench.run("validate cluster demo.example.com").text
+        let text = await bench.run("validate cluster demo.example.com").exited(2).text
         #expect(text.contains("admission/\(Self.worker).json had a forged answer") == forgery.isAnswer, "\(text)")
     }
 
@@ -102,7 +102,7 @@ import Testing
         }
         #expect(code == "admission-forged")
         #expect(await refusalCode { _ = try await ask(in: bench) { _ in } } == "not-admitted")
-        #expect(await !bench.run("validate cluster demo.example.com").text.contains("admission/"))
+        #expect(await !bench.run("validate cluster demo.example.com").exited(2).text.contains("admission/"))
     }
 }
 

@@ -27,7 +27,7 @@ import Testing
         bench.now += 400 * 86400
         let current = try await bench.repository.generations(of: name).current()
         #expect(current.followed.expiry(of: name, at: bench.now) == nil)
-        #expect(await !bench.run("validate cluster \(name)").text.contains("expire"))
+        #expect(await !bench.run("validate cluster \(name)").exited(2).text.contains("expire"))
         #expect(try await bench.succeed(update).contains("No changes"))
     }
 
@@ -51,7 +51,11 @@ import Testing
         bench.now += 89 * 86400
         #expect(try await bench.succeed(update).contains("No changes"))
         bench.now += 92 * 86400
-        #expect(await bench.run("validate cluster \(name)").text.contains("generation 2 of cluster \(name) expired"))
+        #expect(
+            await bench.run("validate cluster \(name)").exited(2).text.contains(
+                "generation 2 of cluster \(name) expired"
+            )
+        )
         #expect(try await bench.succeed(update).contains("publish generation 3"))
     }
 
@@ -66,7 +70,10 @@ import Testing
         let end = try #require(await bench.repository.generations(of: name).current().manifest.trust.signingEnd)
         for days in [91.0, 89] {
             bench.now = end - days * 86400
-            #expect(await bench.run("validate cluster \(name)").text.contains("create keypair signing") == (days < 90))
+            #expect(
+                await bench.run("validate cluster \(name)").exited(2).text.contains("create keypair signing")
+                    == (days < 90)
+            )
         }
     }
 }

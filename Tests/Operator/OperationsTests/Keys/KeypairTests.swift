@@ -99,7 +99,7 @@ import Testing
         try await run(bench, "create keypair service-account \(Self.name)", "update cluster demo.example.com --yes")
         let generations = try await ClusterRepository(store: bench.store).generations(of: "demo.example.com")
         #expect(try await generations.history().count == 2)
-        let refused = await bench.run("promote keypair service-account \(Self.name)")
+        let refused = await bench.run("promote keypair service-account \(Self.name)").exited(1)
         #expect(refused.notes.contains("not been applied by control-plane-local-a-1, nodes-1"), "\(refused.notes)")
     }
 
@@ -156,7 +156,7 @@ import Testing
     )
     func told(keyset: String) async throws {
         let bench = try await Bench.withGeneration()
-        let made = await bench.run("create keypair \(keyset) --force \(Self.name)")
+        let made = await bench.run("create keypair \(keyset) --force \(Self.name)").exited(0)
         #expect(made.output.hasPrefix("Created keypair \(keyset)/"), "\(made.text)")
         #expect(made.output.contains("\nTo apply the change, run: "), "\(made.text)")
         await bench.store.failAfter(writes: 0)

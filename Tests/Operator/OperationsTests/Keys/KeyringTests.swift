@@ -31,9 +31,9 @@ import Testing
             #expect(try await bench.succeed("create cluster other.example.com").contains("keep a copy"))
             bench.keyringDirectory? += "/another"
             for cluster in [name, "other.example.com"] {
-                #expect(await bench.run("update cluster \(cluster) --yes").notes.contains("is not in"))
+                await bench.refuse("update cluster \(cluster) --yes", saying: "is not in")
             }
-            #expect(await bench.run("validate cluster \(name)").text.contains("nothing was checked"))
+            #expect(await bench.run("validate cluster \(name)").exited(2).text.contains("nothing was checked"))
         }
     }
 
@@ -46,7 +46,7 @@ import Testing
         for line in [
             update, "create secret login -f secret --name \(name)", "create keypair signing --name \(name) --force",
         ] {
-            let notes = await bench.run(line).notes
+            let notes = await bench.run(line).exited(1).notes
             #expect(notes.contains("keyring.json is not used"), "\(line): \(notes)")
         }
         #expect(await bench.store.objects == before)
@@ -57,10 +57,12 @@ import Testing
         try await Bench.withOwnKeyring { bench in
             let (delete, before) = ("delete cluster \(name) --yes", await bench.store.objects)
             bench.keyringDirectory? += "/another"
-            #expect(await bench.run(delete).notes.contains("is not deleted: the keyring"))
+            await bench.refuse(delete, saying: "is not deleted: the keyring")
             #expect(await bench.store.objects == before)
             #expect(await bench.cloud.deleted == [])
-            try await bench.succeed(PrintedHint.command("delete cluster", in: bench.run(delete).notes) + " --yes")
+            try await bench.succeed(
+                PrintedHint.command("delete cluster", in: bench.run(delete).exited(1).notes) + " --yes"
+            )
             #expect(await bench.store.keys == [])
         }
     }
@@ -75,7 +77,7 @@ import Testing
                     "get cluster \(name)", "validate cluster \(name)", update, "replace --force -f spec.yaml",
                     "delete cluster \(name) --yes",
                 ] {
-                    let notes = try await bench.run("\(line) --keyring \(path(other))").notes
+                    let notes = try await bench.run("\(line) --keyring \(path(other))").exited(1).notes
                     #expect(
                         notes.contains("is not the keyring that") && !notes.contains("--force"),
                         "\(line): \(notes)"
@@ -93,7 +95,7 @@ import Testing
             try await bench.succeed("delete cluster \(name) --yes")
             await bench.store.restore(backup)
             let former = try #require(bench.repository.keyringPlace(of: name).own?.formerKeyrings.first)
-            #expect(await bench.run(update).notes.contains("pass --keyring \(former)"))
+            await bench.refuse(update, saying: "pass --keyring \(former)")
             #expect(try await bench.succeed("\(update) --keyring \(former)").contains("No changes"))
         }
     }
@@ -107,13 +109,11 @@ import Testing
             try await bench.succeed("create keypair kubernetes-ca --name \(name) --force")
             try await bench.succeed(update)
             await bench.store.restore(old.filter { keepsHead || $0.key.parts.last != "head" })
-            #expect(await bench.run(update).notes.contains("has put back what you replaced"))
+            await bench.refuse(update, saying: "has put back what you replaced")
             if !keepsHead {
                 var elsewhere = bench
                 elsewhere.keyringDirectory? += "/another"
-                #expect(
-                    try await elsewhere.run("\(update) --keyring \(path(bench))").notes.contains("nothing to compare")
-                )
+                try await elsewhere.refuse("\(update) --keyring \(path(bench))", saying: "nothing to compare")
             }
             #expect(try await bench.obey(update) == ["\(update) --accept-rollback"])
             #expect(try await bench.repository.generations(of: name).current().number == 4)
@@ -173,7 +173,7 @@ import Testing
         let first = await bench.run(update)
         #expect(first.code == 0 && first.notes.contains("not written with a keyring"), "\(first.text)")
         #expect(try await bench.repository.keyringPlace(of: name).existing().requiresCodes == true)
-        #expect(await !bench.run(update).notes.contains("not written with a keyring"))
+        #expect(await !bench.run(update).exited(0).notes.contains("not written with a keyring"))
     }
 
     @Test(
@@ -190,7 +190,7 @@ import Testing
             for next in [update]
                 + ["kubernetes-ca", "node-reader"].map({ "create keypair \($0) --force --name \(name)" })
             {
-                #expect(await bench.run(next).notes.contains("has put back what you replaced"), "\(next)")
+                await bench.refuse(next, saying: "has put back what you replaced")
             }
             try await bench.obey(update)
         }
@@ -231,7 +231,7 @@ import Testing
             try FileManager.default.copyItem(atPath: path(bench), toPath: copy)
             try await bench.succeed("create keypair signing --name \(name) --force")
             try await bench.succeed(update)
-            #expect(await bench.run("\(update) --keyring \(copy)").notes.contains("is older than the one"))
+            await bench.refuse("\(update) --keyring \(copy)", saying: "is older than the one")
         }
     }
 
@@ -252,7 +252,7 @@ import Testing
         #expect(try await secrets.read("file-login", of: .node, with: reader) != nil)
 
         let distrust = "distrust keypair node-reader \(reader.id) --name \(name)"
-        #expect(await bench.run(distrust).notes.contains("may still have key \(reader.id): nodes-1;"))
+        await bench.refuse(distrust, saying: "may still have key \(reader.id): nodes-1;")
         try await bench.report(reports[0], with: bench.machineKey("nodes-1"))
         try await bench.succeed(distrust)
         await #expect(throws: KeyringError.self) { try await secrets.read("file-login", of: .node, with: reader) }

@@ -70,7 +70,7 @@ import Testing
 
     @Test("a new Kubernetes CA signs only once every pod trusts it")
     func promoted() async throws {
-        var (bench, keyset) = try await bench(KeysetName.kubernetes)
+        let (bench, keyset) = try await bench(KeysetName.kubernetes)
         let promote = "promote keypair kubernetes-ca \(Self.name)"
         bench.kube["namespaces"] = [["metadata": ["name": "web"]]]
         bench.kube["configmaps"] = [map(keyset.pairs[0].certificate)]
@@ -90,7 +90,7 @@ import Testing
             pod("fresh", .null, started: new, container: new),
             pod("begun-anew", .null, started: old, container: new),
         ]
-        refused = await bench.run(promote)
+        refused = await bench.run(promote).exited(1)
         let commands = refused.notes.split(separator: "\n").compactMap { line in
             line.firstRange(of: "kubectl").map { String(line[$0.lowerBound...]) }
         }
@@ -110,7 +110,7 @@ import Testing
 
     @Test("a service account keypair is distrusted only once its tokens are no longer used")
     func distrusted() async throws {
-        var (bench, keyset) = try await bench(KeysetName.serviceAccount)
+        let (bench, keyset) = try await bench(KeysetName.serviceAccount)
         let old = keyset.pairs[0]
         for line in ["promote keypair service-account \(Self.name)", Self.update] {
             let result = await bench.run(line)
@@ -126,7 +126,7 @@ import Testing
         bench.kube["secrets"] = []
         let time = "2023-11-14T09:00:00Z"
         bench.kube.pods = [pod("page", .null, started: time, container: time)]
-        refused = await bench.run(distrust)
+        refused = await bench.run(distrust).exited(1)
         #expect(refused.notes.contains("renewed all of them"), "\(refused.text)")
         #expect(refused.notes.contains("until 2023-11-14T23:13:20Z"), "\(refused.text)")
         #expect(refused.notes.contains("    kubectl -n web get pod page -o yaml | kubectl replace"), "\(refused.text)")
@@ -137,7 +137,7 @@ import Testing
         server["spec"]?["volumes"] = []
         let early = "2023-11-14T22:14:00Z"
         bench.kube.pods = [server, pod("page", .null, started: early, container: early)]
-        #expect(await bench.run(distrust).notes.contains("get pod page"))
+        await bench.refuse(distrust, saying: "get pod page")
         let late = "2023-11-14T22:16:00Z"
         bench.kube.pods = [server, pod("page", .null, started: late, container: late)]
         let done = await bench.run(distrust)

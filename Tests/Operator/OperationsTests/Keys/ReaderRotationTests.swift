@@ -15,8 +15,7 @@ import Testing
     private let layout = KeyedCluster.layout
 
     private func expectRefusal(_ line: String, _ words: String, in cluster: KeyedCluster) async {
-        let result = await cluster.bench.run(line)
-        #expect(result.code != 0 && result.notes.contains(words), "\(line): \(result.text)")
+        await cluster.bench.run(line).expectRefusal(words)
     }
 
     /// A key opens no secret, and its code is accepted by nobody.

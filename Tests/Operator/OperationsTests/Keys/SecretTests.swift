@@ -26,7 +26,7 @@ import Testing
             result.output.hasPrefix("Replaced secret/login\nnode machines no longer receive it; "),
             "\(result.text)"
         )
-        #expect(await bench.run("get secrets demo.example.com").output.contains("login\tcontrol-plane\n"))
+        #expect(await bench.run("get secrets demo.example.com").exited(0).output.contains("login\tcontrol-plane\n"))
         let again = await create("-f new --for control-plane --force", bench)
         #expect(again.output.hasPrefix("Replaced secret/login\nTo deploy it"), "\(again.text)")
     }
@@ -38,7 +38,7 @@ import Testing
         for options in ["-f old", "-f new --force", "-f new"] {
             let created = await create(options, bench)
             let command = try #require(Remedy.commands(in: created.output).first, "\(created.text)")
-            let updated = await bench.run(command)
+            let updated = await bench.run(command).exited(0)
             #expect(updated.output.contains("publish generation"), "\(options): \(updated.text)")
             guard options.hasSuffix("--force") else { continue }
             for reader in [SecretReader.controlPlane, .node] {

@@ -84,7 +84,7 @@ import Testing
         try await Scene.run { scene in
             let own = try #require(try await RecoveryCopyName.all(of: layout, in: scene.bench.store).last)
             try await put([layout.recoveryCopy(name.isEmpty ? "\(own)" : name): Array("junk".utf8)], into: scene)
-            let validation = await scene.bench.run("validate cluster --whole-store")
+            let validation = await scene.bench.run("validate cluster --whole-store").exited(2)
             let isName = name.isEmpty || RecoveryCopyName(name) != nil
             #expect(validation.text.contains("cannot be opened") == isName, "\(validation.text)")
             try await scene.bench.succeed("update cluster --yes")

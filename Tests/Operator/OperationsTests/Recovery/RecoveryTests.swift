@@ -114,7 +114,7 @@ import Testing
             #expect(await scene.bench.store.keys == [])
             try await scene.bench.succeed("\(scene.recover) --yes")
             try await scene.expectRecovered(with: authorities)
-            #expect(await scene.bench.run("\(scene.recover) --yes").notes.contains("already has a cluster"))
+            await scene.bench.refuse("\(scene.recover) --yes", saying: "already has a cluster")
         }
     }
 
@@ -197,7 +197,7 @@ import Testing
         try await Scene.run { scene in
             try await scene.bench.succeed("etcd export --plain --out \(scene.directory)/plain")
             #expect(try [UInt8](Data(contentsOf: URL(fileURLWithPath: "\(scene.directory)/plain"))) == Self.snapshot)
-            #expect(await scene.bench.run("etcd export --out \(try scene.keyringFile)").notes.contains("is a keyring"))
+            await scene.bench.refuse("etcd export --out \(try scene.keyringFile)", saying: "is a keyring")
             scene.bench.now += 9 * 86400
             let before = await scene.bench.store.objects
             #expect(try await scene.bench.succeed("etcd restore --from \(scene.file)").contains("9d ago"))

@@ -45,7 +45,7 @@ struct OperatorTurnTests {
             }
         )
         await world.fleet.pretend(survey: try JSONValue(parsing: Array(JSONEncoder().encode(survey))))
-        #expect(await world.run(Self.delete).notes.contains("etcd events does not serve"))
+        await world.run(Self.delete).expectRefusal("etcd events does not serve")
         #expect(await world.fleet.log.isEmpty)
         try await world.succeed(Self.delete + " --cloudonly")
     }
@@ -113,7 +113,7 @@ struct OperatorTurnTests {
         )
         #expect(progress.change.isMoving(at: world.now + 179) && !progress.change.isMoving(at: world.now + 180))
         for command in ["watch cluster \(Fleet.cluster) --once", "validate cluster \(Fleet.cluster)"] {
-            #expect(await world.run(command).text.contains("generation 3: 4 done, 1 waiting, 0 rolled back"))
+            #expect(await world.run(command).exited(0).text.contains("generation 3: 4 done, 1 waiting, 0 rolled back"))
         }
     }
 }

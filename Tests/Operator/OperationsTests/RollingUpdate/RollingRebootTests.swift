@@ -23,7 +23,9 @@ import Testing
 
     @Test func onlyTheFlagRebootsAndValidateNamesIt() async throws {
         let world = try await world()
-        #expect(await world.run("validate cluster demo.example.com").text.contains("\(Self.roll) --reboot --yes"))
+        #expect(
+            await world.run("validate cluster demo.example.com").exited(0).text.contains("\(Self.roll) --reboot --yes")
+        )
         #expect(try await world.succeed(Self.roll).contains("No rolling-update required."))
         #expect(try await world.succeed("\(Self.roll) --reboot").contains("drain and reboot 2 machines, 1 at a time"))
         #expect(await world.fleet.log == [])

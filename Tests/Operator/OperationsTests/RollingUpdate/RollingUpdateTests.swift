@@ -110,7 +110,7 @@ import Turns
         var world = try await FleetWorld(workers: 1)
         try await world.bench.edit("ig nodes", "  role:", "  image: \(path)\n  role:")
         try await world.succeed("\(Self.update) --yes")
-        #expect(await world.run("\(Self.roll) --yes").text.contains("no root file system"))
+        #expect(await world.run("\(Self.roll) --yes").exited(1).text.contains("no root file system"))
         #expect(await world.fleet.log.isEmpty)
     }
 
@@ -169,7 +169,7 @@ import Turns
         var world = try await FleetWorld(workers: 3, rollingUpdate: "maxUnavailable: 3")
         try await world.bench.edit("ig nodes", "  role:", "  kubelet: {featureGates: {Bogus: \"true\"}}\n  role:")
         for line in [Self.reconcile, Self.roll] {
-            let result = await world.run("\(line) --yes")
+            let result = await world.run("\(line) --yes").exited(1)
             #expect(
                 result.notes.contains("nodes-1 has failed to apply generation 3: [kubelet-unhealthy]")
                     && result.notes.contains("the last generation that worked: kopslite revert 1 "),
@@ -192,7 +192,11 @@ import Turns
         #expect(await world.fleet.nodes.values.allSatisfy { !$0.isCordoned })
         // The extra machine belongs to the cluster until the update ends.
         #expect(try await world.succeed(Self.update) == "No changes need to be applied\n")
-        #expect(await world.run("validate cluster demo.example.com").output.contains("is not finished; it stopped"))
+        #expect(
+            await world.run("validate cluster demo.example.com").exited(0).output.contains(
+                "is not finished; it stopped"
+            )
+        )
         try await world.succeed("\(Self.roll) --abort --yes")
         try await world.expectTidy(workers: 2)
     }
@@ -222,8 +226,8 @@ import Turns
         world.clock = TestClock { [other] number in
             try? await other.fleet.tick()
             guard number == 1 else { return }
-            #expect(await other.run("\(Self.roll) --yes").notes.contains("test@host is running a rolling update"))
-            #expect(await other.run("\(Self.roll) --pause").output.contains("test@host will pause"))
+            await other.run("\(Self.roll) --yes").expectRefusal("test@host is running a rolling update")
+            #expect(await other.run("\(Self.roll) --pause").exited(0).output.contains("test@host will pause"))
         }
         #expect(try await world.succeed("\(Self.roll) --yes --force").contains("Rolling update paused"))
         #expect(await world.fleet.log.count == 2)
@@ -245,7 +249,7 @@ import Turns
         var world = try await FleetWorld(workers: 2)
         let line = "\(Self.roll) --yes --force --instance-group nodes --pre-hook pre --post-hook post --interactive"
         world.hookStatus = 3
-        #expect(await world.run(line).notes.contains("the hook pre failed for nodes-1 with status 3"))
+        await world.run(line).expectRefusal("the hook pre failed for nodes-1 with status 3")
         #expect(await world.fleet.log.isEmpty)
         (world.hookStatus, world.answer) = (0, "n")
         #expect(try await world.succeed(line).contains("Continue? (Y)es, (N)o, (A)lwaysYes: [Y] Rolling update paused"))
@@ -327,7 +331,7 @@ import Turns
         var world = try await FleetWorld(workers: 3, rollingUpdate: "maxSurge: 3")
         let bad = "  image: \(LocalProvider.images[1])\n  kubelet: {featureGates: {Bogus: \"true\"}}\n  role:"
         try await world.bench.edit("ig nodes", "  role:", bad)
-        #expect(await world.run("\(Self.reconcile) --yes").notes.contains("nodes-1b has failed to apply"))
+        await world.run("\(Self.reconcile) --yes").expectRefusal("nodes-1b has failed to apply")
         try await world.succeed("revert 2 --name demo.example.com --yes")
         try await world.succeed("\(Self.roll) --yes")
         #expect(await world.fleet.log == ["launch nodes-1b", "delete nodes-1b"])
@@ -394,7 +398,7 @@ import Turns
         try await world.bench.edit("ig nodes", "Size: 3", "Size: 2")
         #expect(try await world.succeed(Self.update).contains("1. machine/nodes-3: drained"))
         await world.fleet.require(available: 3)
-        #expect(await world.run("\(Self.update) --yes").notes.contains("on nodes-3 cannot be evicted"))
+        await world.run("\(Self.update) --yes").expectRefusal("on nodes-3 cannot be evicted")
         #expect(await world.fleet.nodes["nodes-3"]?.isCordoned == false)
         await world.fleet.require(available: 2)
         try await world.succeed("\(Self.update) --yes")
@@ -441,15 +445,19 @@ import Turns
             ("--fail-on-validate-error=false", "always stops at an error"),
             ("--instance-group ,", "cannot be empty"), ("--instance-group-roles ,", "cannot be empty"),
         ] {
-            #expect(await world.run("\(Self.roll) \(options)").notes.contains(message), "\(options)")
+            #expect(
+                await world.run("\(Self.roll) \(options)").exited(options.hasPrefix("--fail-on") ? 0 : 1).notes
+                    .contains(message),
+                "\(options)"
+            )
         }
-        let shown = await world.run("get ig nodes --name demo.example.com -o yaml").output
+        let shown = await world.run("get ig nodes --name demo.example.com -o yaml").exited(0).output
         for (settings, message) in [
             ("maxSurge: 3", "maxSurge: 3 is more than the group has"), ("maxSurge: 0, maxUnavailable: 0%", "both 0"),
             ("maxUnavailable: -1", "is not a number of machines"), ("maxSurge: 200%", "is not a number of machines"),
         ] {
             world.bench.files["bad.yaml"] = shown.replacing("  role:", with: "  rollingUpdate: {\(settings)}\n  role:")
-            #expect(await world.bench.run("replace -f bad.yaml").notes.contains(message), "\(settings)")
+            await world.bench.refuse("replace -f bad.yaml", saying: message)
         }
     }
 
@@ -457,7 +465,7 @@ import Turns
     func invalid() async throws {
         let world = try await FleetWorld(workers: 2)
         try await world.fleet.api.delete("/api/v1/nodes/nodes-1")
-        let result = await world.run("\(Self.reconcile) --yes --validation-timeout 3s")
+        let result = await world.run("\(Self.reconcile) --yes --validation-timeout 3s").exited(1)
         #expect(result.output.hasPrefix("No changes") && result.notes.contains("is not valid"), "\(result.text)")
     }
 
@@ -467,8 +475,8 @@ import Turns
         let line = "validate cluster demo.example.com --max-unready-nodes 1"
         await world.fleet.stop(machine: "nodes-1", of: Fleet.cluster)
         let errors = { (text: String) in text.split(separator: "VALIDATION ERRORS").dropFirst().joined() }
-        #expect(await !errors(world.run(line).output).contains("nodes-1"))
+        #expect(await !errors(world.run(line).exited(0).output).contains("nodes-1"))
         await world.fleet.stop(machine: "nodes-2", of: Fleet.cluster)
-        #expect(await errors(world.run(line).output).contains("nodes-1"))
+        #expect(await errors(world.run(line).exited(2).output).contains("nodes-1"))
     }
 }

@@ -27,7 +27,7 @@ import Testing
         try await world.bench.edit("ig nodes", "metadata:\n", "metadata:\n" + annotation)
         try await world.bench.edit("ig nodes", "  role:", "  image: \(image)\n  role:")
         try await world.succeed("update cluster demo.example.com --yes")
-        let result = await world.run("rolling-update cluster demo.example.com --yes")
+        let result = await world.run("rolling-update cluster demo.example.com --yes").exited(1)
         #expect(result.text.contains("requires an approved image"), "\(result.text)")
         #expect(await world.fleet.log.isEmpty)
     }
@@ -41,7 +41,7 @@ import Testing
             try await bench.store.remove(key, when: .always)
         }
         let before = await bench.cloud.log
-        let result = await bench.run("rolling-update cluster demo.example.com --force --cloudonly --yes")
+        let result = await bench.run("rolling-update cluster demo.example.com --force --cloudonly --yes").exited(1)
         #expect(result.text.contains("is missing or altered"), "\(result.text)")
         #expect(await bench.cloud.log == before)
     }

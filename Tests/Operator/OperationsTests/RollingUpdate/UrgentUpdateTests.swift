@@ -61,9 +61,9 @@ struct UrgentUpdateTests {
         try await world.bench.edit("ig nodes", "  role:", "  kubelet: {maxPods: 50}\n  role:")
         try await world.succeed(Self.update + " --yes")
         try await report(in: world) { $0.failure = AgentFailure(code: TrialCode.waiting, message: "c is down") }
-        #expect(await !world.run("validate cluster \(Fleet.cluster)").text.contains("--urgent"))
+        #expect(await !world.run("validate cluster \(Fleet.cluster)").exited(0).text.contains("--urgent"))
         world.bench.now += 601
-        let text = await world.run("validate cluster \(Fleet.cluster)").text
+        let text = await world.run("validate cluster \(Fleet.cluster)").exited(2).text
         #expect(text.contains("has not moved for ten minutes: c is down"), "\(text)")
         #expect(text.contains("kopslite update cluster \(Fleet.cluster) --urgent"))
     }

@@ -43,7 +43,7 @@ import Testing
         let secrets =
             "control-plane (\(TestMachine.name)), with your credentials restricted to the role's access: reads its secrets: "
         let untouched = await bench.store.keys
-        let whole = await bench.run("preflight demo.example.com").output
+        let whole = await bench.run("preflight demo.example.com").exited(2).output
         #expect(await bench.store.keys == untouched, "what preflight has written is deleted")
         #expect(!whole.contains(secrets), "\(whole)")
         try await bench.store.remove(layout.secret("kubernetes-ca", for: .controlPlane), when: .always)
@@ -60,12 +60,12 @@ import Testing
     func beforeMachines() async throws {
         var bench = try await Bench.withCluster("--node-count 1 --file-repository \(RepositoryHTTP.url)")
         bench.cloud = TestCloud(isReal: true)
-        let first = await bench.run("preflight demo.example.com")
+        let first = await bench.run("preflight demo.example.com").exited(2)
         let hints = Set(Remedy.commands(in: first.output))
         #expect(hints == ["update cluster demo.example.com --target store --yes"], "\(first.text)")
         for hint in hints { #expect(await bench.run(hint).code == 0) }
         #expect(await bench.cloud.log.isEmpty)
-        let second = await bench.run("preflight demo.example.com").output
+        let second = await bench.run("preflight demo.example.com").exited(2).output
         #expect(!second.contains("reads its generation: ") && !second.contains("reads its secrets: "), "\(second)")
     }
 

@@ -126,6 +126,7 @@ import Toolbox
         var bench = Bench()
         bench.files["both"] = "-----BEGIN CERTIFICATE-----\n-----BEGIN PRIVATE KEY-----\n"
         let result = await bench.run("toolbox store grant \(arguments) --directory \(server.path) --url https://a")
+            .exited(1)
         #expect(result.output.isEmpty && result.notes.contains(reason), "\(result.notes)")
     }
 }

@@ -82,9 +82,9 @@ import Testing
         }
         #expect(writes >= keys.count)
         await bench.store.failAfter(writes: .max)
-        let update = await bench.run("update cluster demo.example.com --state file:///target")
+        let update = await bench.run("update cluster demo.example.com --state file:///target").exited(0)
         #expect(update.output.contains("No changes need to be applied"), "\(update.text)")
-        #expect(await bench.run("get cluster demo.example.com").notes.contains("has moved to file:///target"))
+        await bench.refuse("get cluster demo.example.com", saying: "has moved to file:///target")
     }
 
     @Test func aMachineThatIsOffIsNamedAndFollowsLater() async throws {
@@ -101,21 +101,21 @@ import Testing
     @Test func aMoveCanBeGivenUpOnlyBeforeTheNewStoreHasTheCluster() async throws {
         let back = "toolbox move-store demo.example.com --to \(source.url) --yes"
         await bench.store.failAfter(writes: 5)
-        #expect(await bench.run(move, "--yes").output.contains("closed"))
+        #expect(await bench.run(move, "--yes").exited(1).output.contains("closed"))
         try await bench.succeed(back, "get cluster demo.example.com")
         bench.store = TestStore(url: "file:///target")
         bench.shell = Machines(target: bench.store)
         try await bench.succeed("\(move) --yes")
-        #expect(await bench.run(back).notes.contains("has moved to file:///target"))
+        await bench.refuse(back, saying: "has moved to file:///target")
         await bench.store.restore([:])
-        #expect(await bench.run(move, "--yes").notes.contains("old objects are outdated"))
+        await bench.refuse(move, "--yes", saying: "old objects are outdated")
     }
 
     @Test func aPlanOrAnOccupiedTargetChangesNothing() async throws {
         try await bench.succeed(move)
         #expect(await bench.store.keys.isEmpty)
         try await bench.store.write([1], to: StoreKey("demo.example.com/head"), when: .always)
-        #expect(await bench.run(move, "--yes").notes.contains("has a cluster demo.example.com already"))
+        await bench.refuse(move, "--yes", saying: "has a cluster demo.example.com already")
         try await bench.succeed("get cluster demo.example.com")
     }
 }

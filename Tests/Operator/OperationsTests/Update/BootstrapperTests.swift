@@ -14,7 +14,7 @@ import Testing
         var bench = Bench()
         bench.cloud = TestCloud(isReal: true)
         try await bench.succeed(Self.create + " --bootstrapper kubeadm", "update cluster demo.example.com --yes")
-        let assets = await bench.run("get assets demo.example.com")
+        let assets = await bench.run("get assets demo.example.com").exited(0)
         #expect(assets.text.contains("kubeadm"), "\(assets.text)")
 
         try await bench.succeed("set cluster demo.example.com spec.bootstrapper=nodeup")
@@ -32,7 +32,7 @@ import Testing
             ("ig nodes --name demo.example.com", "spec.kubelet.resolvConf", "/etc/it's"),
             ("cluster demo.example.com", "spec.kubeAPIServer.oidcRequiredClaim", "a=b,c=d"),
         ] {
-            let result = await bench.run("set \(kind) \(field)=\(value)")
+            let result = await bench.run("set \(kind) \(field)=\(value)").exited(bootstrapper == "kubeadm" ? 1 : 0)
             let isRefused = result.notes.contains(field) && result.notes.contains("use bootstrapper nodeup")
             #expect(isRefused == (bootstrapper == "kubeadm"), "\(result.text)")
         }

@@ -21,13 +21,13 @@ struct CurrentReleaseTests {
         var bench = Bench()
         bench.files["a.yaml"] = await bench.run(
             "create cluster demo.example.com --cloud local --kubernetes-version 1.36.0 --file-repository \(RepositoryHTTP.url) --dry-run -o yaml"
-        ).output
+        ).exited(0).output
         #expect(bench.files["a.yaml"]?.contains(CurrentRelease.containerd.version) == false)
         for line in ["create -f a.yaml", "update cluster demo.example.com --yes", "replace -f a.yaml"] {
             let result = await bench.run(line)
             #expect(result.code == 0, "\(result.text)")
         }
-        let spec = await bench.run("get cluster demo.example.com -o yaml").output
+        let spec = await bench.run("get cluster demo.example.com -o yaml").exited(0).output
         #expect(spec.contains(CurrentRelease.containerd.version) && spec.contains(CurrentRelease.cniPlugins.version))
     }
 
@@ -49,7 +49,7 @@ struct CurrentReleaseTests {
             "create cluster demo.example.com --cloud local --kubernetes-version 1.36.0 --file-repository \(RepositoryHTTP.url) --yes"
         )
         #expect(created.code == 0, "\(created.text)")
-        #expect(await bench.run("get cluster demo.example.com -o yaml").output.contains(version))
+        #expect(await bench.run("get cluster demo.example.com -o yaml").exited(0).output.contains(version))
     }
 
     @Test(arguments: [[], ["/containerd/", "/runc/", "/v1.9.1/"]])
@@ -62,9 +62,9 @@ struct CurrentReleaseTests {
         #expect(created.code == 0, "\(created.text)")
         #expect(created.notes.contains("the file repository lacks containerd") == !lacking.isEmpty)
         bench.fileRepository = RepositoryHTTP()
-        let later = await bench.run("update cluster demo.example.com --yes")
+        let later = await bench.run("update cluster demo.example.com --yes").exited(0)
         #expect(later.text.contains("set spec.containerd.version to") == !lacking.isEmpty, "\(later.text)")
-        let spec = await bench.run("get cluster demo.example.com -o yaml").output
+        let spec = await bench.run("get cluster demo.example.com -o yaml").exited(0).output
         for release in [CurrentRelease.containerd, .runc, .cniPlugins] {
             #expect(spec.contains(release.version) == lacking.isEmpty)
         }

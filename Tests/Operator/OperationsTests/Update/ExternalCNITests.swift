@@ -36,7 +36,7 @@ import Testing
 
     @Test("validate says that nodes wait for the operator only if they do", arguments: ["kubenet", "cni"])
     func validate(networking: String) async throws {
-        var bench = try await running(networking)
+        let bench = try await running(networking)
         let message = "container runtime network not ready: NetworkReady=false reason:NetworkPluginNotReady"
         let condition: JSONValue = ["type": "Ready", "status": "False", "message": .string(message)]
         bench.kube.nodes = [["metadata": ["name": "nodes-1"], "status": ["conditions": [condition]]]]

@@ -15,7 +15,7 @@ struct GossipNameTests {
         let nodes = try #require(await CurrentConfiguration(of: name, in: ClusterRepository(store: bench.store))).nodes
             .values
         #expect(nodes.allSatisfy { $0.secrets.contains("gossip-key") || $0.usesGossip != true })
-        #expect(await bench.run("update cluster \(name)").output == "No changes need to be applied\n")
+        #expect(await bench.run("update cluster \(name)").exited(0).output == "No changes need to be applied\n")
         return nodes.allSatisfy { $0.usesGossip == true }
     }
 
@@ -46,7 +46,7 @@ struct GossipNameTests {
     @Test("only a name below k8s.local is private without a hosted zone") func privateWithoutZone() async throws {
         let bench = AWSBench(endpoint: "http://127.0.0.1:1")
         try await bench.succeed("create cluster --name demo.k8s.local --zones us-east-1a --dns private")
-        let other = await bench.run("create cluster --name demo.local --zones us-east-1a --dns private")
+        let other = await bench.run("create cluster --name demo.local --zones us-east-1a --dns private").exited(0)
         #expect(other.notes.contains("spec.dnsZone: is missing"))
     }
 }

@@ -31,7 +31,7 @@ import Testing
     func networks() async throws {
         var bench = try await bench()
         try await bench.edit("all", "nonMasqueradeCIDR: 100.64.0.0/10", "nonMasqueradeCIDR: 10.128.0.0/10")
-        let refused = await bench.run("update cluster demo.example.com --yes")
+        let refused = await bench.run("update cluster demo.example.com --yes").exited(1)
         #expect(
             refused.notes.contains(
                 "spec.podCIDR of demo.example.com cannot be changed from 100.96.0.0/11 to"
@@ -40,7 +40,9 @@ import Testing
         )
         #expect(refused.notes.contains("kopslite revert 1 --name demo.example.com --yes"), "\(refused.text)")
         #expect(await bench.run("revert 1 --name demo.example.com --yes").code == 0)
-        #expect(await bench.run("update cluster demo.example.com").output == "No changes need to be applied\n")
+        #expect(
+            await bench.run("update cluster demo.example.com").exited(0).output == "No changes need to be applied\n"
+        )
     }
 
     @Test("without machines, the networks can change only if etcd has never had data")

@@ -53,7 +53,10 @@ import Testing
                 "/api/v1/nodes/control-plane-local-b-1", "/api/v1/nodes/control-plane-local-c-1",
             ]
         )
-        #expect(await scene.bench.run("update cluster demo.example.com").output == "No changes need to be applied\n")
+        #expect(
+            await scene.bench.run("update cluster demo.example.com").exited(0).output
+                == "No changes need to be applied\n"
+        )
     }
 
     @Test("an interrupted removal of groups is finished by running it again")
@@ -113,7 +116,10 @@ import Testing
             #expect(result.code == 0, "\(hint): \(result.text)")
         }
         #expect(await scene.bench.cloud.machines.count == 2)
-        #expect(await scene.bench.run("update cluster demo.example.com").output == "No changes need to be applied\n")
+        #expect(
+            await scene.bench.run("update cluster demo.example.com").exited(0).output
+                == "No changes need to be applied\n"
+        )
     }
 
     /// The update is refused before anything is published, and the suggested command helps.
@@ -160,7 +166,7 @@ import Testing
         var scene = try await EtcdScene()
         try await scene.shrink()
         for name in ["b", "c"] { await scene.bench.cloud.deleteMachine("control-plane-local-\(name)-1", of: "") }
-        let refused = await scene.bench.run("update cluster demo.example.com --yes")
+        let refused = await scene.bench.run("update cluster demo.example.com --yes").exited(1)
         #expect(refused.notes.contains("control-plane-local-b-1 does not exist; restore it with kopslite revert 1"))
         #expect(await scene.bench.run("revert 1 --name demo.example.com --yes").code == 0)
         #expect(await scene.bench.cloud.machines.count == 4)
@@ -221,7 +227,7 @@ import Testing
         try await bench.report(.sample("nodes-9", .failed))
         bench.kubeFailure = "connection refused"
         let line = "delete instance nodes-9 --name demo.example.com"
-        #expect(await bench.run(line).output.hasPrefix("leftovers of machine/nodes-9"))
+        #expect(await bench.run(line).exited(0).output.hasPrefix("leftovers of machine/nodes-9"))
         let first = await bench.run(line, "--yes")
         #expect(first.code == 0 && first.notes.contains("once it does: kopslite \(line)\n"), "\(first.text)")
         #expect(await bench.store.keys.count == 3)

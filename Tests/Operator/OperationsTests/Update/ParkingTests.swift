@@ -38,7 +38,7 @@ import Testing
         for etcd in EtcdClusterConfig.names {
             #expect(try await EtcdScene.members(scene.place(etcd)) == ["a", "b", "c"])
         }
-        #expect(await scene.bench.run(Self.update).output == "No changes need to be applied\n")
+        #expect(await scene.bench.run(Self.update).exited(0).output == "No changes need to be applied\n")
         for (command, code) in [("validate cluster", 2), ("get instances", 0), ("rolling-update cluster", 0)] {
             let result = await scene.bench.run("\(command) \(Self.name)")
             #expect(Int(result.code) == code && result.text.contains("\(Self.name) is parked"), "\(result.text)")
@@ -112,6 +112,6 @@ import Testing
         try await scene.bench.succeed("get cluster \(Self.name) --full -o yaml", "etcd status \(Self.name)")
         try await scene.bench.succeed("delete ig control-plane-local-c --name \(Self.name) --yes")
         #expect(await scene.bench.cloud.machines.count == 2)
-        #expect(await scene.bench.run(Self.update).output == "No changes need to be applied\n")
+        #expect(await scene.bench.run(Self.update).exited(0).output == "No changes need to be applied\n")
     }
 }

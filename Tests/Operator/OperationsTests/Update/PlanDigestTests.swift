@@ -125,9 +125,9 @@ import Testing
     @Test("is refused without --yes, or if it is cut short", arguments: ["update", "reconcile"])
     func misuse(verb: String) async {
         let line = "\(verb) cluster demo.example.com"
-        let unconfirmed = await Bench().run(line, "--expect-plan abc")
+        let unconfirmed = await Bench().run(line, "--expect-plan abc").exited(1)
         #expect(unconfirmed.notes.contains("--expect-plan requires --yes"))
-        let short = await Bench().run(line, "--yes --expect-plan abc")
+        let short = await Bench().run(line, "--yes --expect-plan abc").exited(1)
         #expect(short.notes.contains("64 hex digits"))
     }
 

@@ -27,8 +27,8 @@ import Testing
                 author: "other"
             )
             .publish(objects: first.generation?.objects() ?? [:], over: first.place, message: "fork", now: bench.now)
-            #expect(await bench.run(update).notes.contains("no longer has generation 2"))
-            #expect(await bench.run(rotation).notes.contains("is not the one already followed"))
+            await bench.refuse(update, saying: "no longer has generation 2")
+            await bench.refuse(rotation, saying: "is not the one already followed")
         }
     }
 
@@ -44,7 +44,7 @@ import Testing
             }
         }
         try await bench.store.write(old, to: key, when: .always)
-        #expect(await bench.run(rotation).notes.contains("was written before generation 3"))
+        await bench.refuse(rotation, saying: "was written before generation 3")
         #expect(try await bench.store.read(key)?.bytes == old)
     }
 
@@ -55,7 +55,7 @@ import Testing
             var status = AgentStatus.sample(machine, .converged)
             (status.generation, status.role) = (1000, .controlPlane)
             try await bench.report(status)
-            let text = await bench.run(update).text
+            let text = await bench.run(update).exited(machine == "nodes-1" ? 0 : 1).text
             #expect(text.contains(machine == "nodes-1" ? "publish generation 1001" : "--accept-rollback"))
         }
     }
@@ -74,7 +74,7 @@ import Testing
             let id = try await bench.repository.currentKeyring(of: name).key(of: .admin).id
             let path = "\(bench.keyringDirectory ?? "")/\(name)/\(id).seen.json"
             try PrivateFile(path).write([], isNew: false)
-            #expect(await bench.run(update).notes.contains("seen.json is damaged"))
+            await bench.refuse(update, saying: "seen.json is damaged")
             try FileManager.default.removeItem(atPath: path)
             try await bench.succeed(update)
         }

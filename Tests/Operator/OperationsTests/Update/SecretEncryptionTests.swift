@@ -41,9 +41,9 @@ import Testing
         let bench = try await declared()
         let validate = "validate cluster \(Self.name)"
         #expect(try await !encrypts(false, in: bench))
-        #expect(await !bench.run(validate).text.contains("plain text"), "the spec has decided")
+        #expect(await !bench.run(validate).exited(2).text.contains("plain text"), "the spec has decided")
         #expect(try await !encrypts(nil, in: bench))
-        let advice = await bench.run(validate).text
+        let advice = await bench.run(validate).exited(2).text
         #expect(advice.contains("spec.encryptionConfig=true") && advice.contains("kubectl replace"), "\(advice)")
         #expect(try await encrypts(true, in: bench))
         #expect(

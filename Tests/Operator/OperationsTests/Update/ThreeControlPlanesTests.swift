@@ -81,6 +81,8 @@ import Testing
         try #require(updated.code == 0, "\(updated.text)")
         let config = try await config("control-plane-local-a", bench)
         #expect(config.controlPlane?.etcdClusters.map(\.name) == ["main"])
-        #expect(await bench.run("update cluster demo.example.com").output == "No changes need to be applied\n")
+        #expect(
+            await bench.run("update cluster demo.example.com").exited(0).output == "No changes need to be applied\n"
+        )
     }
 }

@@ -18,7 +18,9 @@ import Testing
 
     @Test func aPathThatCannotBeWrittenEnrollsNobody() async throws {
         let bench = try await Bench.withMetal()
-        #expect(await bench.run("\(export) --out /no/such/user-data").text.contains("cannot write to /no/such"))
+        #expect(
+            await bench.run("\(export) --out /no/such/user-data").exited(1).text.contains("cannot write to /no/such")
+        )
         #expect(try await bench.store.list(ClusterLayout(clusterName: "demo.example.com").joinTickets()).isEmpty)
     }
 

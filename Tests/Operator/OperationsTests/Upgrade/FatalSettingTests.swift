@@ -81,7 +81,7 @@ import Testing
         try await scene.bench.succeed("set cluster \(Self.name) spec.kubeAPIServer.extraArgs.v=3")
         await scene.refused("\(upgrade) --finish --yes", saying: "Own is locked")
         await scene.refused("\(upgrade) --to 1.33 --finish --yes", saying: "--skip-preflight")
-        let advice = await scene.bench.run("validate cluster \(Self.name)").text
+        let advice = await scene.bench.run("validate cluster \(Self.name)").exited(2).text
         #expect(advice.contains("Own is locked") && !advice.contains("--finish"))
         try await scene.bench.succeed("\(upgrade) --finish --skip-preflight")
         try await scene.bench.succeed(
@@ -120,7 +120,7 @@ import Testing
                 hint: "run kopslite revert 1 --name \(Self.name) --yes"
             )
         }
-        let text = await scene.bench.run("validate cluster \(Self.name)").text
+        let text = await scene.bench.run("validate cluster \(Self.name)").exited(2).text
         #expect(!text.contains("--finish"), "nothing ends the way back while something fails")
         #expect(text.contains("kopslite revert 1") != changes[0].contains("--finish"), "\(text)")
         for command in Remedy.commands(in: text)

@@ -58,13 +58,13 @@ import Testing
         let scene = try await outdated(newest)
         let table = try await scene.bench.succeed(upgrade)
         #expect(table.contains("InstanceGroup/nodes") && table.contains("no way back to etcd 3.5.26"), "\(table)")
-        #expect(await scene.bench.run(upgrade, "--to", newest).notes.contains("only without --to"))
+        #expect(await scene.bench.run(upgrade, "--to", newest).exited(0).notes.contains("only without --to"))
         try await scene.bench.succeed(UpgradeScene.update)
         #expect(try await releases(in: scene) == early)
 
         try await scene.bench.succeed("\(upgrade) --yes", UpgradeScene.update)
         #expect(try await releases(in: scene) == patched)
-        #expect(await scene.bench.run(upgrade).notes.hasSuffix("No upgrade required\n"))
+        #expect(await scene.bench.run(upgrade).exited(0).notes.hasSuffix("No upgrade required\n"))
     }
 
     @Test func aMissingOneHoldsUpNoOtherAndIsNamed() async throws {
@@ -75,7 +75,7 @@ import Testing
         scene.bench.fileRepository.lacking = ["/containerd/v\(missing)/"]
         try await scene.bench.succeed("\(upgrade) --yes")
         #expect(try await releases(in: scene) == expected)
-        let notes = await scene.bench.run(upgrade).notes
+        let notes = await scene.bench.run(upgrade).exited(0).notes
         #expect(notes.hasSuffix("Cannot upgrade until the files of containerd \(missing) can be had\n"), "\(notes)")
     }
 

@@ -155,8 +155,12 @@ private func silent(_: String) {}
             #expect(control.assets[name]?.image == "registry.k8s.io/\(name)-amd64:v1.33.13")
         }
         #expect(control.flags.values.count { $0["emulated-version"] != nil } == 3)
-        #expect(await scene.bench.run("validate cluster \(UpgradeScene.cluster)").text.contains("still emulates 1.32"))
-        #expect(await scene.bench.run(upgrade).notes.contains("No upgrade required"))
+        #expect(
+            await scene.bench.run("validate cluster \(UpgradeScene.cluster)").exited(2).text.contains(
+                "still emulates 1.32"
+            )
+        )
+        #expect(await scene.bench.run(upgrade).exited(0).notes.contains("No upgrade required"))
         await scene.refused("\(upgrade) --kubernetes-version 1.34.3 --yes", saying: "cannot skip a minor release")
 
         try await scene.bench.succeed(revert)
@@ -220,7 +224,7 @@ private func silent(_: String) {}
             scene.bench.fileRepository.elsewhere[url] = Self.kopsChannel
         }
         for location in ["/srv/c.yaml", "file:///srv/c.yaml", "https://example.com/c", "alpha"] {
-            let result = await scene.bench.run("\(upgrade) --channel \(location) --yes")
+            let result = await scene.bench.run("\(upgrade) --channel \(location) --yes").exited(0)
             #expect(result.output.contains(location) && result.notes.contains("requires Kubernetes 1.20.5"))
             #expect(try await scene.declared().kubernetes.description == "1.21.7")
         }

@@ -91,7 +91,11 @@ private let revert = "revert 1 --name \(UpgradeScene.cluster) --yes"
     func laggards() async throws {
         var scene = try await UpgradeScene("1.20.2")
         try await scene.declare("1.21.0")
-        #expect(await scene.bench.run("update cluster demo.example.com").output.contains("1.21 cannot emulate 1.20"))
+        #expect(
+            await scene.bench.run("update cluster demo.example.com").exited(0).output.contains(
+                "1.21 cannot emulate 1.20"
+            )
+        )
         try await scene.bench.succeed(update)
         try await scene.declare("1.22.0")
         let notes = await scene.refused(update, saying: "\(UpgradeScene.controlPlane) still runs Kubernetes 1.20.2")
@@ -129,7 +133,7 @@ private let revert = "revert 1 --name \(UpgradeScene.cluster) --yes"
         var bench = try await Bench.withGeneration()
         try await bench.edit("all", "1.20.2", "1.21.0")
         try await bench.succeed(update)
-        #expect(await bench.run(revert).notes.contains("cannot go back from Kubernetes 1.21.0"))
+        await bench.refuse(revert, saying: "cannot go back from Kubernetes 1.21.0")
     }
 
     @Test("a minor needs its etcd, which a new cluster gets by itself") func oldEtcd() async throws {
@@ -141,7 +145,7 @@ private let revert = "revert 1 --name \(UpgradeScene.cluster) --yes"
     }
 
     @Test("validate names components outside the skew, by the emulated version") func validation() async throws {
-        var bench = try await Bench.withCluster()
+        let bench = try await Bench.withCluster()
         bench.kube.nodes = [
             Self.node("a", "v1.29.3"), Self.node("b", "v1.28.3+dirty"), Self.node("c", "v1.33.0"), Self.node("d", "?"),
         ]

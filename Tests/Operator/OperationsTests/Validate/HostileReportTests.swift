@@ -16,7 +16,7 @@ import Testing
         let failure = AgentFailure(code: "x", message: "\u{1B}]0;owned\u{7}\u{9B}2J")
         try await bench.report(.sample("nodes-1", .failed, failure: failure))
         for line in ["watch cluster demo.example.com --once", "validate cluster demo.example.com"] {
-            let text = await bench.run(line).text
+            let text = await bench.run(line).exited(line.hasPrefix("watch") ? 0 : 2).text
             #expect(text.contains("]0;owned"), "\(text)")
             #expect(Set(text.unicodeScalars).isDisjoint(with: ["\u{1B}", "\u{7}", "\u{9B}"]), "\(text)")
         }
@@ -30,8 +30,12 @@ import Testing
         let rotation = "create keypair kubernetes-ca --name demo.example.com"
         for (key, place) in [(worker, "nodes-1"), (nil, TestMachine.name), (worker, TestMachine.name)] {
             try await bench.report(forged, with: key, as: place)
-            #expect(await bench.run(rotation).notes.contains("has not been applied by \(TestMachine.name)"))
-            #expect(await bench.run("validate cluster demo.example.com").text.contains("status/\(place)/nodeup.json"))
+            await bench.refuse(rotation, saying: "has not been applied by \(TestMachine.name)")
+            #expect(
+                await bench.run("validate cluster demo.example.com").exited(2).text.contains(
+                    "status/\(place)/nodeup.json"
+                )
+            )
         }
         try await bench.report(.sample("nodes-1", .converged), with: worker)
         try await bench.report(forged, with: bench.machineKey(TestMachine.name))
@@ -93,8 +97,8 @@ import Testing
         bench.cloud = TestCloud(outputs: ["nodes-1 id": Array(text.utf8)], isReal: true)
         try await bench.succeed("update cluster demo.example.com --yes")
         let line = "toolbox exec nodes-1 --name demo.example.com -- id"
-        #expect(await bench.run(line).output == text)
+        #expect(await bench.run(line).exited(0).output == text)
         bench.isTerminal = true
-        #expect(await bench.run(line).output == "ok\n\u{FFFD}]0;owned\u{FFFD}")
+        #expect(await bench.run(line).exited(0).output == "ok\n\u{FFFD}]0;owned\u{FFFD}")
     }
 }

@@ -22,19 +22,12 @@ import Testing
         try await bench.store.write(Array(text.replacing(old, with: new).utf8), to: key, when: .always)
     }
 
-    private func expectRefusal(_ line: String, naming words: String, in bench: Bench) async {
-        let writes = await bench.store.count
-        let result = await bench.run(line)
-        #expect(result.code == 1 && result.notes.contains(words), "\(line): \(result.text)")
-        #expect(await bench.store.count == writes)
-    }
-
     @Test("an altered spec is neither published nor shown, and the advice brings back the real one")
     func alteredSpec() async throws {
         let bench = try await Bench.withGeneration()
         try await replace("/files", by: "/files/evil", at: layout.cluster(), in: bench)
         for line in [update, "get all \(name) -o yaml", "delete ig nodes --name \(name) --yes"] {
-            await expectRefusal(line, naming: "spec/cluster.json is damaged: \(StoredObject.rejection)", in: bench)
+            await bench.refuse(line, saying: "spec/cluster.json is damaged: \(StoredObject.rejection)")
         }
         try await bench.obey(update)
         #expect(try await !bench.succeed("get all \(name) -o yaml").contains("evil"))
@@ -58,7 +51,7 @@ import Testing
         for path in ["spec/instancegroups/more.json", "spec/other", "private/node/file-login.json"] {
             let key = try StoreKey("\(name)/\(path)")
             try await bench.store.write(bytes, to: key, when: .absent)
-            await expectRefusal(update, naming: path, in: bench)
+            await bench.refuse(update, saying: path)
             try await bench.store.remove(key, when: .always)
         }
     }
@@ -77,7 +70,7 @@ import Testing
         ).pairs
         // Sealing uses only public keys, and this store adds no code.
         try await bench.forge(forged)
-        await expectRefusal(update, naming: StoredObject.rejection, in: bench)
+        await bench.refuse(update, saying: StoredObject.rejection)
         try await bench.obey(update)
         #expect(try await repository.secrets(of: name).keyset(real.name).keyset.bundle == real.bundle)
     }
@@ -88,7 +81,7 @@ import Testing
         try await bench.store.remove(try layout.head(), when: .always)
         try await bench.publish(generations: 2)
         for line in ["log \(name)", "diff --name \(name)", "revert 2 --name \(name) --yes"] {
-            await expectRefusal(line, naming: "but the trusted keys are", in: bench)
+            await bench.refuse(line, saying: "but the trusted keys are")
         }
     }
 
@@ -104,7 +97,7 @@ import Testing
         for line in [create, update] { try await bench.succeed(line) }
         try await bench.store.write(note, to: place, when: .always)
         try await bench.store.remove(try layout.secret("file-login", for: .node), when: .always)
-        await expectRefusal(update, naming: "has lost the secret login", in: bench)
+        await bench.refuse(update, saying: "has lost the secret login")
     }
 
     @Test("a deleted secret is not missed when an older generation stands in for a lost object")
@@ -117,7 +110,7 @@ import Testing
             try await bench.succeed(line)
         }
         try await bench.store.remove(try layout.object("nodes/nodes.json", in: 3), when: .always)
-        let said = await bench.run("validate cluster \(name)").output
+        let said = await bench.run("validate cluster \(name)").exited(2).output
         #expect(said.contains("generation 3 is missing") && !said.contains("file-login"))
         try await bench.succeed(update)
     }
@@ -126,9 +119,9 @@ import Testing
     func changedDigest() async throws {
         var bench = try await Bench.withGeneration()
         bench.fileRepository.replaced = "kubelet"
-        await expectRefusal(update, naming: "amd64/kubelet has changed in the file repository", in: bench)
+        await bench.refuse(update, saying: "amd64/kubelet has changed in the file repository")
         try await bench.store.remove(try layout.object("nodes/nodes.json", in: 1), when: .always)
-        for line in [update, "get assets \(name)"] { await expectRefusal(line, naming: "has changed", in: bench) }
+        for line in [update, "get assets \(name)"] { await bench.refuse(line, saying: "has changed") }
         #expect(
             try await bench.obey(update).map { $0.hasPrefix("\(update) --accept-new-digests --expect-digests ") } == [
                 true
@@ -143,7 +136,7 @@ import Testing
         try await bench.succeed(update)
         try await bench.edit("all", "1.20.3", "1.20.2")
         bench.fileRepository.replaced = "kubelet"
-        await expectRefusal(update, naming: "amd64/kubelet has changed", in: bench)
+        await bench.refuse(update, saying: "amd64/kubelet has changed")
     }
 
     @Test("a new machine is told the generation that was published for it")
@@ -168,6 +161,6 @@ import Testing
         try await machine.follow(bench)
         #expect(try await bench.authenticated.read(layout.keyset("kubernetes-ca"))?.bytes == authority)
         try await replace("/files", by: "/files/evil", at: layout.cluster(), in: bench)
-        await expectRefusal(update, naming: StoredObject.rejection, in: bench)
+        await bench.refuse(update, saying: StoredObject.rejection)
     }
 }

@@ -22,6 +22,6 @@ struct MachineVerdictTests {
         try await bench.report(
             .sample("nodes-1", .converging, failure: AgentFailure(code: "waits-for-canary", message: ""))
         )
-        #expect(await !bench.run("validate cluster demo.example.com").text.contains("nodeup failed"))
+        #expect(await !bench.run("validate cluster demo.example.com").exited(0).text.contains("nodeup failed"))
     }
 }

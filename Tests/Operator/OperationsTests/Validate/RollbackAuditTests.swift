@@ -57,7 +57,7 @@ import Testing
             try await bench.succeed("delete ig more --name \(name) --yes")
             #expect(await findings(bench) == [])
             try await bench.store.write(spec.bytes, to: key, when: .always)
-            #expect(await bench.run("validate cluster \(name)").text.contains("\(key)"))
+            #expect(await bench.run("validate cluster \(name)").exited(2).text.contains("\(key)"))
         }
     }
 
@@ -88,7 +88,7 @@ import Testing
             try await bench.edit("ig nodes", "maxSize: 7", "maxSize: 2")
             await bench.store.restore(draft)
             for line in ["update cluster \(name) --yes", "set ig nodes --name \(name) spec.maxSize=8"] {
-                #expect(await bench.run(line).notes.contains("nodes.json is an older copy"), "\(line)")
+                await bench.refuse(line, saying: "nodes.json is an older copy")
             }
             #expect(try await bench.obey("update cluster \(name) --yes").first?.contains("revert 1") == true)
         }
@@ -117,7 +117,11 @@ import Testing
             let head = try #require(await bench.store.read(layout.head()))
             try await bench.succeed("delete ig more --name \(name) --yes")
             try await bench.store.write(head.bytes, to: layout.head(), when: .always)
-            #expect(await bench.run("validate cluster \(name)").text.contains("head of \(name) may be an older copy"))
+            #expect(
+                await bench.run("validate cluster \(name)").exited(2).text.contains(
+                    "head of \(name) may be an older copy"
+                )
+            )
         }
     }
 
@@ -238,7 +242,7 @@ import Testing
         let spec = try #require(await bench.store.read(key))
         try await bench.succeed("delete ig more --name \(name) --yes")
         try await bench.store.write(spec.bytes, to: key, when: .always)
-        let text = await bench.run("validate cluster \(name)").text
+        let text = await bench.run("validate cluster \(name)").exited(2).text
         #expect(text.contains("did not have enough nodes") && !text.contains("create them with"), "\(text)")
     }
 
@@ -254,7 +258,11 @@ import Testing
             let (accept, now) = ("update cluster \(name) --yes --accept-rollback", Int(bench.now.timeIntervalSince1970))
             try await witnessCommand(stamp: (now - 1) * 1000, in: bench)
             #expect(await findings(bench).count == 1)
-            #expect(await bench.run("validate cluster \(name)").text.contains("as you want it: kopslite \(accept)"))
+            #expect(
+                await bench.run("validate cluster \(name)").exited(2).text.contains(
+                    "as you want it: kopslite \(accept)"
+                )
+            )
             try await bench.succeed(accept)
             #expect(await findings(bench) == [])
             try await witnessCommand(stamp: (now + 1) * 1000, in: bench)
@@ -268,7 +276,7 @@ import Testing
             try await witnessCommand(stamp: 1, in: bench)
             try await APIEndpoints(store: bench.store, layout: layout)
                 .publish(EndpointRecord(address: "6.6.6.6", port: 443, updated: bench.now), of: key)
-            let text = await bench.run("validate cluster \(name)").text
+            let text = await bench.run("validate cluster \(name)").exited(2).text
             #expect(text.contains("an address for \(key) ") && text.contains("\(key) was there earlier"), "\(text)")
         }
     }

@@ -361,7 +361,7 @@ import Testing
                 mutated[key] = mutation == .older ? older[key] : nil
                 await bench.store.restore(mutated)
                 try await bench.repository.changeSightings(of: name) { $0 = Sightings() }
-                #expect(await bench.run("validate cluster \(name)").text.contains("\(key)"), "\(key)")
+                #expect(await bench.run("validate cluster \(name)").exited(2).text.contains("\(key)"), "\(key)")
                 count += 1
             }
             #expect(count >= 8)
@@ -378,7 +378,7 @@ import Testing
                 bench.now += 60
             }
             func missed(_ bench: Bench) async -> [BackupName] {
-                let text = await bench.run("validate cluster \(name)").text
+                let text = await bench.run("validate cluster \(name)").exited(2).text
                 return names.filter { text.contains("\($0)/meta.json") }
             }
             #expect(await missed(bench) == [])
@@ -398,9 +398,13 @@ import Testing
                 bench.now += 60
                 try await backUp([1], reason: .scheduled, in: bench)
             }
-            #expect(await !bench.run("validate cluster \(name)").text.contains("\(asked)/meta.json"))
+            #expect(await !bench.run("validate cluster \(name)").exited(2).text.contains("\(asked)/meta.json"))
             try await EtcdPlace(name, "main", in: bench.authenticated).backups.delete(asked)
-            #expect(await bench.run("validate cluster \(name)").text.contains("\(asked)/meta.json was there earlier"))
+            #expect(
+                await bench.run("validate cluster \(name)").exited(2).text.contains(
+                    "\(asked)/meta.json was there earlier"
+                )
+            )
         }
     }
 
@@ -423,7 +427,7 @@ import Testing
             try await bench.succeed("create sshpublickey -i key", input: second)
             try await bench.succeed("update cluster --yes")
             let object = try #require(await store.read(key))
-            #expect(await !bench.run("validate cluster").text.contains("\(key)"))
+            #expect(await !bench.run("validate cluster").exited(2).text.contains("\(key)"))
             for mutation in Mutation.allCases {
                 if let bytes = mutation.applied(to: object, older: older, foreign: foreign) {
                     try await store.write(bytes, to: key, when: .always)
@@ -431,7 +435,7 @@ import Testing
                 } else {
                     try await store.remove(key, when: .always)
                 }
-                #expect(await bench.run("validate cluster").text.contains("\(key)"), "\(mutation)")
+                #expect(await bench.run("validate cluster").exited(2).text.contains("\(key)"), "\(mutation)")
             }
         }
     }

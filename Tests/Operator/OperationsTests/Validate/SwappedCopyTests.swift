@@ -70,7 +70,7 @@ import Testing
             let old = try await makeHistory(&bench)
             await bench.store.restore(old)
             try await bench.repository.remember(of: name) { $0.superseded = [] }
-            let notes = await bench.run("create keypair kubernetes-ca --force --name \(name)").notes
+            let notes = await bench.run("create keypair kubernetes-ca --force --name \(name)").exited(1).notes
             #expect(notes.contains("no longer has generation 3"), "\(notes)")
         }
     }

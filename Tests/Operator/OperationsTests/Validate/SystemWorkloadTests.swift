@@ -16,7 +16,7 @@ import Testing
     private static let nodes = [control, "nodes-1"]
 
     private func validate(_ change: (inout TestSystem) -> Void) async throws -> Bench.Result {
-        var bench = try await ValidateTests().healthy()
+        let bench = try await ValidateTests().healthy()
         bench.kube.nodes[1]["metadata"]?["labels"] = ["node-role.kubernetes.io/control-plane": ""]
         var system = TestSystem(nodes: Self.nodes)
         change(&system)
@@ -60,7 +60,7 @@ import Testing
     }
 
     @Test func theGenerationsDaemonSetsBelongOnEveryNode() async throws {
-        var bench = try await Bench.withGeneration()
+        let bench = try await Bench.withGeneration()
         var system = TestSystem(nodes: Self.nodes)
         system.pods["kube-proxy-nodes-1"] = nil
         bench.kube.system = system
@@ -123,7 +123,7 @@ import Testing
         try await bench.report(.sample("nodes-1", .converged, failure: AgentFailure(code: "first", message: "m")))
         try await bench.report(.sample(Self.control, .converged, failure: AgentFailure(code: "second", message: "m")))
         try await bench.report(.sample(Self.control, .converging, agent: "protokube"))
-        let result = await bench.run("watch cluster demo.example.com --once")
+        let result = await bench.run("watch cluster demo.example.com --once").exited(0)
         #expect(result.output.contains("[first]") && result.output.contains("[second]"), "\(result.text)")
     }
 }

@@ -121,7 +121,7 @@ struct ValidateTests {
 
     @Test("another runtime than the declared one is a warning, and a pod that is left in the old one a problem")
     func runtimes() async throws {
-        var bench = try await healthy()
+        let bench = try await healthy()
         let declared = try await bench.repository.resolved("demo.example.com").containerRuntime.rawValue
         let other = declared == "docker" ? "containerd" : "docker"
         bench.kube.nodes[0]["status"]?["nodeInfo"] = ["containerRuntimeVersion": .string("\(other)://1.0")]
@@ -139,7 +139,7 @@ struct ValidateTests {
 
     @Test("a machine that has not joined shows its progress")
     func notJoined() async throws {
-        var bench = try await healthy()
+        let bench = try await healthy()
         bench.kube.nodes = [node("control-plane-local-a-1")]
         try await bench.report(.sample("nodes-1", .converging, done: 12, total: 40, activity: "package:docker.io"))
         let result = await bench.run("validate cluster demo.example.com")
@@ -222,7 +222,7 @@ struct ValidateTests {
 
     @Test("a kubelet that has been silent for half a minute is a problem, even if its node is Ready")
     func silentKubelet() async throws {
-        var bench = try await healthy()
+        let bench = try await healthy()
         func lease(_ name: String, _ time: String) -> JSONValue {
             [
                 "metadata": ["name": .string(name), "namespace": "kube-node-lease"],
@@ -250,7 +250,7 @@ struct ValidateTests {
 
     @Test("leftovers of deleted machines are not a problem, and the suggested command removes them")
     func leftovers() async throws {
-        var bench = try await healthy()
+        let bench = try await healthy()
         try await bench.report(.sample("nodes-2", .failed))
         try await bench.store.write(
             Array("{".utf8),
@@ -266,7 +266,7 @@ struct ValidateTests {
         for name in ["nodes-2", "nodes-3"] {
             #expect(await bench.run("delete instance \(name) --name demo.example.com --yes").code == 0)
         }
-        #expect(await !bench.run("validate cluster demo.example.com").output.contains("LEFTOVERS"))
+        #expect(await !bench.run("validate cluster demo.example.com").exited(0).output.contains("LEFTOVERS"))
         #expect(await bench.run("watch cluster demo.example.com --until-converged --timeout 1s").code == 0)
     }
 
@@ -285,7 +285,7 @@ struct ValidateTests {
         let good = await bench.run("validate cluster demo.example.com")
         #expect(good.code == 0, "\(good.text)")
         bench.kube.nodes = [node("control-plane-local-a-1")]
-        let gone = await bench.run("validate cluster demo.example.com")
+        let gone = await bench.run("validate cluster demo.example.com").exited(2)
         #expect(gone.output.contains("InstanceGroup \"nodes\" did not have enough nodes 0 vs 1"), "\(gone.text)")
     }
 

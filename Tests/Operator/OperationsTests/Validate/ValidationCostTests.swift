@@ -52,7 +52,7 @@ import Testing
             "status": ["images": [["sizeBytes": 1]], "nodeInfo": ["kubeletVersion": "v1.20.2"]],
         ]
         let kept: JSONValue = ["metadata": ["name": "nodes-1"], "status": ["nodeInfo": ["kubeletVersion": "v1.20.2"]]]
-        var bench = try await Bench.withCluster()
+        let bench = try await Bench.withCluster()
         bench.kube.nodes = [node]
         let cluster = try await bench.repository.resolved(name)
         let observation = try await ClusterObservation.take(of: cluster, repository: bench.repository, world: bench)

@@ -32,9 +32,8 @@ struct ProbedCluster {
         let marked: JSONValue = ["annotations": ["storageclass.kubernetes.io/is-default-class": "true"]]
         if faults.hasStorageClass { kube["storageclasses"] = [["metadata": marked]] }
         let dns: JSONValue = ["name": "kube-dns", "namespace": "kube-system"]
-        if faults.dnsHasEndpoint {
-            kube["endpoints"] = [["metadata": dns, "subsets": [["addresses": [["ip": "100.96.0.2"]]]]]]
-        }
+        let subsets: JSONValue = faults.dnsHasEndpoint ? [["addresses": [["ip": "100.96.0.2"]]]] : []
+        kube["endpoints"] = [["metadata": dns, "subsets": subsets]]
         kube.hooks.before = { request in
             try faults.before(request.path)
             try Task.checkCancellation()

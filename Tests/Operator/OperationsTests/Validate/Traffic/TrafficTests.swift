@@ -219,9 +219,9 @@ import Testing
             "\(table.text)"
         )
         let json = try JSONValue(
-            parsing: Array(await bench.run("validate cluster demo.example.com --deep -o json").output.utf8)
+            parsing: Array(await bench.run("validate cluster demo.example.com --deep -o json").exited(1).output.utf8)
         )
         #expect(json["checks"]?[0]?["status"] == "unchecked" && json["failures"]?[0]?["type"] == "Unchecked")
-        #expect(await bench.run("validate cluster demo.example.com --deep-claim").notes.contains("need --deep"))
+        await bench.refuse("validate cluster demo.example.com --deep-claim", saying: "need --deep")
     }
 }
