@@ -133,9 +133,9 @@ import Testing
             await scene.bench.run("delete ig \(groups.joined(separator: " ")) --name demo.example.com")
         }
         let writes = await scene.bench.store.count
-        #expect(await delete(names).notes.contains("would have no control plane"))
-        #expect(await delete(["nodes"]).notes.contains("no instance group for nodes"))
-        #expect(await delete(["node"]).notes.contains("there is no instance group node in demo.example.com"))
+        await delete(names).expectRefusal("would have no control plane")
+        await delete(["nodes"]).expectRefusal("no instance group for nodes")
+        await delete(["node"]).expectRefusal("there is no instance group node in demo.example.com")
         #expect(await delete([names[1], names[2]]).code == 0)
         #expect(await scene.bench.store.count == writes)
     }

@@ -82,7 +82,7 @@ struct AWSFlagTests {
         }
         try await bench.succeed("create cluster --zones us-east-1a --cloud-labels a=b")
         await bench.run("set cluster spec.cloudLabels.a=b;c").expectRefusal("which IAM refuses")
-        #expect(try await bench.edit("cluster", "a: b", "a: b;c").notes.contains("which IAM refuses"))
+        try await bench.edit("cluster", "a: b", "a: b;c").expectRefusal("which IAM refuses")
     }
 
     @Test func aListIsAListWhateverItsLength() async throws {

@@ -195,11 +195,11 @@ struct AWSSharedAccountTests {
         try await AWSBench.run { bench in
             try await bench.set("launches", to: "VcpuLimitExceeded")
             try await bench.succeed("create cluster --zones us-east-1a --yes")
-            for line in [
-                "validate cluster", "watch cluster --timeout 1s",
-                "rolling-update cluster --yes --validation-timeout 1s",
+            for (line, status) in [
+                ("validate cluster", Int32(2)), ("watch cluster --timeout 1s", 1),
+                ("rolling-update cluster --yes --validation-timeout 1s", 0),
             ] {
-                let result = await bench.run(line)
+                let result = await bench.run(line).exited(status)
                 #expect(result.text.contains("VcpuLimitExceeded"), "\(line): \(result.text)")
                 #expect(!result.text.contains("kopslite update cluster"), "\(line): \(result.text)")
             }

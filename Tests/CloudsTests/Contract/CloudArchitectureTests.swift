@@ -53,7 +53,7 @@ struct CloudArchitectureTests {
             try await expectMixed(bench.store, controlPlane: controlPlane)
 
             let policy = "role: Node\n  mixedInstancesPolicy: {instances: [m6g.large, m5.large]}"
-            let mixed = try await bench.edit("ig nodes", "role: Node", policy).notes
+            let mixed = try await bench.edit("ig nodes", "role: Node", policy).exited(1).notes
             #expect(mixed.contains("spec.mixedInstancesPolicy.instances[1]: m5.large is not for arm64"))
             try await bench.succeed("set ig \(controlPlane) spec.machineType=m7g.large")
             await bench.run("update cluster").expectRefusal("such as 136693071363/debian-13-arm64-*")

@@ -220,7 +220,7 @@ import Testing
                 "agents/\(protokube.sha256)"
             )
         )
-        await bench.store.remove(try await bench.store.list(layout.agent(protokube.sha256))[1], when: .always)
+        try await bench.store.remove(try await bench.store.list(layout.agent(protokube.sha256))[1], when: .always)
         #expect(
             await bench.run("validate cluster demo.example.com").exited(2).text.contains("agents/\(protokube.sha256)")
         )
@@ -247,7 +247,7 @@ import Testing
     func lostList() async throws {
         let bench = try await Bench.withMetal()
         try await bench.exportJoin()
-        await bench.store.remove(try layout.addresses(), when: .always)
+        try await bench.store.remove(try layout.addresses(), when: .always)
         #expect(try await bench.exportJoin("--instance-group nodes --host 10.0.0.8").boot.instance == "nodes-2")
         let text = await bench.run("validate cluster demo.example.com").exited(2).text
         #expect(text.contains("join/node/nodes-1.json") && !text.contains("nodes-2.json"), "\(text)")

@@ -108,7 +108,11 @@ struct EarlierSpecTests {
         try await bench.authenticated.write(document.encoded(), to: key, when: .always)
         let before = try await bench.store.read(key)?.bytes
         var said = ""
-        for line in ["replace -f group", "etcd status", "update cluster --yes"] { said += await bench.run(line).text }
+        for line in ["replace -f group", "etcd status", "update cluster --yes"] {
+            let result = await bench.run(line)
+            if result.text.contains("written by a newer kopslite") { result.exited(1) }
+            said += result.text
+        }
         #expect(said.contains("written by a newer kopslite") && !said.contains(/damaged|lost/), "\(said)")
         #expect(try await bench.store.read(key)?.bytes == before)
     }

@@ -90,7 +90,7 @@ struct PeoplesFileTests {
             cluster: "networking: {weave: {}}, colour: red, kubelet: {maxPods: -1}",
             group: "minSize: x, taints: [a]"
         )
-        let lines = await create(text).notes.split(separator: "\n")
+        let lines = await create(text).exited(1).notes.split(separator: "\n")
         let fields = ["networking.weave", "colour", "kubelet.maxPods", "minSize", "taints[0]"]
         #expect(
             lines.count == fields.count
@@ -124,7 +124,7 @@ struct PeoplesFileTests {
         ].enumerated().map { Refusal(number: $0, text: $1.0, words: $1.1) }
     )
     func aRefusalNamesTheLimitOrTheCause(refusal: Refusal) async {
-        #expect(await create(refusal.text).notes.contains(refusal.words))
+        await create(refusal.text).expectRefusal(refusal.words)
     }
 
     struct Refusal: CustomTestStringConvertible {

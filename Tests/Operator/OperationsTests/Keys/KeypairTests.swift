@@ -181,7 +181,7 @@ import Testing
             "update cluster demo.example.com --yes", "diff \(Self.name)", "log demo.example.com -o yaml",
             "get all demo.example.com -o yaml", "preflight demo.example.com",
         ] {
-            said += await bench.run(line).text
+            said += await bench.run(line).exited(line.hasPrefix("diff") || line.hasPrefix("preflight") ? 2 : 0).text
         }
         for secret in hidden { #expect(!said.contains(secret)) }
         #expect(said.contains("dockerconfig"))

@@ -20,7 +20,7 @@ import Testing
     @Test("replacing a secret leaves no copy of the old one")
     func replaced() async throws {
         let bench = try await bench()
-        #expect(await create("-f old", bench).output.hasPrefix("Created secret/login\n"))
+        #expect(await create("-f old", bench).exited(0).output.hasPrefix("Created secret/login\n"))
         let result = await create("-f new --for control-plane --force", bench)
         #expect(
             result.output.hasPrefix("Replaced secret/login\nnode machines no longer receive it; "),

@@ -219,9 +219,10 @@ import Turns
         // The first operator is alive, and so renews the lease while the second waits.
         other.clock = TestClock { [bench = world.bench] _ in
             guard let key = try? ClusterLayout(clusterName: Fleet.cluster).rollout(),
-                let object = try await bench.store.read(key)
+                var record = try? await bench.repository.rollout(of: Fleet.cluster)?.record
             else { return }
-            _ = try? await bench.store.write(object.bytes, to: key, when: .always)
+            record.holder?.renewed += 1
+            _ = try? await bench.repository.store.write(encodeForStore(record), to: key, when: .always)
         }
         world.clock = TestClock { [other] number in
             try? await other.fleet.tick()

@@ -178,7 +178,7 @@ import Testing
         func delete(_ name: String, _ options: String = "--yes") async -> Bench.Result {
             await scene.bench.run("delete instance control-plane-local-\(name)-1 --name demo.example.com", options)
         }
-        #expect(await delete("b", "").output.contains("etcd main runs without member b"))
+        #expect(await delete("b", "").exited(0).output.contains("etcd main runs without member b"))
         #expect(await delete("b").code == 0)
         // Its turn runs out, so that only etcd objects from here on.
         scene.bench.kube["leases"] = []
