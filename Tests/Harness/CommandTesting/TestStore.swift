@@ -151,7 +151,11 @@ actor TestStore: StateStore {
 
     private var hooked: HookedStore {
         get async {
-            HookedStore(base: await memory.value, before: { try await self.admit($0) }) { try await self.record($0) }
+            HookedStore(
+                base: await memory.value,
+                before: { try await self.admit($0) },
+                after: { try await self.record($0) }
+            )
         }
     }
 
