@@ -58,11 +58,11 @@ struct AWSFleetWorld: World {
     var shell: any RemoteShell { bench.shell }
 
     func store(at url: String, credentialsFile: String?) -> any StateStore {
-        FleetWorld.Store(base: bench.store, fleet: fleet)
+        fleet.mortal(bench.store)
     }
     func agent(named name: String) -> [UInt8]? { bench.agent(named: name) }
     func cloud(named name: String) -> any Cloud { TestCloud() }
-    func kubeAPI(of cluster: ResolvedCluster, in repository: ClusterRepository) -> any KubernetesAPI { fleet }
+    func kubeAPI(of cluster: ResolvedCluster, in repository: ClusterRepository) -> any KubernetesAPI { fleet.api }
 
     func run(_ line: String) async -> Bench.Result {
         let transcript = Transcript()

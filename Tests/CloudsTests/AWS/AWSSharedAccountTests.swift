@@ -31,7 +31,7 @@ struct AWSSharedAccountTests {
                 "AccessKeyId"
             ]
             for line in ["update cluster --yes", "delete cluster --yes"] {
-                #expect(await elsewhere.run(line).notes.contains("was built in the account 123456789012"))
+                await elsewhere.run(line).expectRefusal("was built in the account 123456789012")
             }
 
             let before = try await bench.left(withParts: true)
@@ -69,8 +69,8 @@ struct AWSSharedAccountTests {
                 "AttachVolume",
                 ["VolumeId": .string(ids[0]), "InstanceId": .string(machine.id), "Device": "/dev/xvdu"]
             )
-            #expect(await bench.run("delete cluster --yes").notes.contains(copy))
-            let refusal = await bench.run("update cluster --yes").notes
+            await bench.run("delete cluster --yes").expectRefusal(copy)
+            let refusal = await bench.run("update cluster --yes").exited(1).notes
             #expect(
                 refusal.contains("\(copy) is not in use") && refusal.contains("\(ids[0]) is in use by \(machine.id)"),
                 "\(refusal)"
@@ -132,7 +132,7 @@ struct AWSSharedAccountTests {
                     #"{"Version":"2012-10-17","Statement":[{"Effect":"Allow","Action":"s3:GetObject","Resource":"*"}]}"#,
             ]
             try await client.call(.iam, "PutRolePolicy", policy)
-            let blocked = await bench.run("delete cluster --yes")
+            let blocked = await bench.run("delete cluster --yes").exited(1)
             #expect(blocked.notes.contains("the inline policy theirs"), "\(blocked.text)")
             #expect(!blocked.output.contains(/role:nodes\S+\tok/), "\(blocked.text)")
             try await client.call(
@@ -195,11 +195,11 @@ struct AWSSharedAccountTests {
         try await AWSBench.run { bench in
             try await bench.set("launches", to: "VcpuLimitExceeded")
             try await bench.succeed("create cluster --zones us-east-1a --yes")
-            for line in [
-                "validate cluster", "watch cluster --timeout 1s",
-                "rolling-update cluster --yes --validation-timeout 1s",
+            for (line, status) in [
+                ("validate cluster", Int32(2)), ("watch cluster --timeout 1s", 1),
+                ("rolling-update cluster --yes --validation-timeout 1s", 0),
             ] {
-                let result = await bench.run(line)
+                let result = await bench.run(line).exited(status)
                 #expect(result.text.contains("VcpuLimitExceeded"), "\(line): \(result.text)")
                 #expect(!result.text.contains("kopslite update cluster"), "\(line): \(result.text)")
             }

@@ -54,7 +54,7 @@ import Testing
             case .garbage:
                 try await bench.store.write([1], to: place, when: .always)
                 return
-            case .removal: return await bench.store.remove(place, when: .always)
+            case .removal: return try await bench.store.remove(place, when: .always)
             }
             try await admission.grant(keys, to: #require(await admission.request()))
         }
@@ -91,7 +91,7 @@ import Testing
             try await admission.grant(genuine, to: #require(await admission.request()))
         }
         #expect(keys == genuine)
-        let text = await bench.run("validate cluster demo.example.com").text
+        let text = await bench.run("validate cluster demo.example.com").exited(2).text
         #expect(text.contains("admission/\(Self.worker).json had a forged answer") == forgery.isAnswer, "\(text)")
     }
 
@@ -102,7 +102,7 @@ import Testing
         }
         #expect(code == "admission-forged")
         #expect(await refusalCode { _ = try await ask(in: bench) { _ in } } == "not-admitted")
-        #expect(await !bench.run("validate cluster demo.example.com").text.contains("admission/"))
+        #expect(await !bench.run("validate cluster demo.example.com").exited(2).text.contains("admission/"))
     }
 }
 

@@ -61,24 +61,26 @@ import Testing
 
     private func map(_ certificates: String) -> JSONValue {
         [
-            "metadata": ["namespace": "web", "managedFields": [["time": "2023-11-14T10:00:00Z"]]],
+            "metadata": [
+                "namespace": "web", "name": "kube-root-ca.crt", "managedFields": [["time": "2023-11-14T10:00:00Z"]],
+            ],
             "data": ["ca.crt": .string(certificates)],
         ]
     }
 
     @Test("a new Kubernetes CA signs only once every pod trusts it")
     func promoted() async throws {
-        var (bench, keyset) = try await bench(KeysetName.kubernetes)
+        let (bench, keyset) = try await bench(KeysetName.kubernetes)
         let promote = "promote keypair kubernetes-ca \(Self.name)"
-        bench.kube.others["/api/v1/namespaces"] = [["metadata": ["name": "web"]]]
-        bench.kube.others["/api/v1/configmaps"] = [map(keyset.pairs[0].certificate)]
+        bench.kube["namespaces"] = [["metadata": ["name": "web"]]]
+        bench.kube["configmaps"] = [map(keyset.pairs[0].certificate)]
         var refused = await bench.run(promote)
         #expect(
             refused.code == 1 && refused.notes.contains("pods in web do not have the certificate of keypair"),
             "\(refused.text)"
         )
 
-        bench.kube.others["/api/v1/configmaps"] = [map(keyset.bundle)]
+        bench.kube["configmaps"] = [map(keyset.bundle)]
         let (old, new) = ("2023-11-14T09:00:00Z", "2023-11-14T11:00:00Z")
         bench.kube.pods = [
             pod("page-7d9f-x", ["kind": "ReplicaSet", "name": "page-7d9f"], started: old, container: old),
@@ -88,7 +90,7 @@ import Testing
             pod("fresh", .null, started: new, container: new),
             pod("begun-anew", .null, started: old, container: new),
         ]
-        refused = await bench.run(promote)
+        refused = await bench.run(promote).exited(1)
         let commands = refused.notes.split(separator: "\n").compactMap { line in
             line.firstRange(of: "kubectl").map { String(line[$0.lowerBound...]) }
         }
@@ -108,7 +110,7 @@ import Testing
 
     @Test("a service account keypair is distrusted only once its tokens are no longer used")
     func distrusted() async throws {
-        var (bench, keyset) = try await bench(KeysetName.serviceAccount)
+        let (bench, keyset) = try await bench(KeysetName.serviceAccount)
         let old = keyset.pairs[0]
         for line in ["promote keypair service-account \(Self.name)", Self.update] {
             let result = await bench.run(line)
@@ -116,15 +118,15 @@ import Testing
         }
         try await follow(bench)
         let distrust = "distrust keypair service-account \(old.id) \(Self.name)"
-        bench.kube.others["/api/v1/secrets"] = [secret("former", by: old), secret("renewed", by: keyset.pairs[1])]
+        bench.kube["secrets"] = [secret("former", by: old), secret("renewed", by: keyset.pairs[1])]
         var refused = await bench.run(distrust)
         #expect(refused.code == 1 && refused.notes.contains("kubectl -n web patch secret former --type=json"))
         #expect(!refused.notes.contains("renewed --type"), "\(refused.text)")
 
-        bench.kube.others["/api/v1/secrets"] = []
+        bench.kube["secrets"] = []
         let time = "2023-11-14T09:00:00Z"
         bench.kube.pods = [pod("page", .null, started: time, container: time)]
-        refused = await bench.run(distrust)
+        refused = await bench.run(distrust).exited(1)
         #expect(refused.notes.contains("renewed all of them"), "\(refused.text)")
         #expect(refused.notes.contains("until 2023-11-14T23:13:20Z"), "\(refused.text)")
         #expect(refused.notes.contains("    kubectl -n web get pod page -o yaml | kubectl replace"), "\(refused.text)")
@@ -135,7 +137,7 @@ import Testing
         server["spec"]?["volumes"] = []
         let early = "2023-11-14T22:14:00Z"
         bench.kube.pods = [server, pod("page", .null, started: early, container: early)]
-        #expect(await bench.run(distrust).notes.contains("get pod page"))
+        await bench.refuse(distrust, saying: "get pod page")
         let late = "2023-11-14T22:16:00Z"
         bench.kube.pods = [server, pod("page", .null, started: late, container: late)]
         let done = await bench.run(distrust)
@@ -146,6 +148,9 @@ import Testing
     private func secret(_ name: String, by pair: Keyset.Pair) -> JSONValue {
         let head = Data("{\"alg\":\"ES256\",\"kid\":\"\(pair.tokenKeyID ?? "")\"}".utf8).base64EncodedString()
         let token = Data("\(head.prefix { $0 != "=" }).e30.c2ln".utf8).base64EncodedString()
-        return ["metadata": ["namespace": "web", "name": .string(name)], "data": ["token": .string(token)]]
+        return [
+            "metadata": ["namespace": "web", "name": .string(name)], "type": "kubernetes.io/service-account-token",
+            "data": ["token": .string(token)],
+        ]
     }
 }

@@ -23,7 +23,7 @@ struct OperatorTurnTests {
 
     @Test(arguments: [delete, roll]) func noControlPlaneIsDeletedInAnothersTurn(command: String) async throws {
         let world = try await FleetWorld(workers: 1)
-        let turn = ControlPlaneTurn(api: OperatorAPI(api: world.fleet)) { world.now }
+        let turn = ControlPlaneTurn(api: OperatorAPI(api: world.fleet.api)) { world.now }
         #expect(try await turn.take(for: .apiServer, on: Self.machines[1], at: "", change: "new") == nil)
         let result = await world.run(command)
         #expect(result.code == 1 && result.notes.contains("\(Self.machines[1]) has had the turn for a restart"))
@@ -45,7 +45,7 @@ struct OperatorTurnTests {
             }
         )
         await world.fleet.pretend(survey: try JSONValue(parsing: Array(JSONEncoder().encode(survey))))
-        #expect(await world.run(Self.delete).notes.contains("etcd events does not serve"))
+        await world.run(Self.delete).expectRefusal("etcd events does not serve")
         #expect(await world.fleet.log.isEmpty)
         try await world.succeed(Self.delete + " --cloudonly")
     }
@@ -92,7 +92,7 @@ struct OperatorTurnTests {
         )
         #expect(progress.change.isMoving(at: world.now + 179) && !progress.change.isMoving(at: world.now + 180))
         for command in ["watch cluster \(Fleet.cluster) --once", "validate cluster \(Fleet.cluster)"] {
-            #expect(await world.run(command).text.contains("generation 3: 4 done, 1 waiting, 0 rolled back"))
+            #expect(await world.run(command).exited(0).text.contains("generation 3: 4 done, 1 waiting, 0 rolled back"))
         }
     }
 }

@@ -23,7 +23,9 @@ import Testing
 
     @Test func onlyTheFlagRebootsAndValidateNamesIt() async throws {
         let world = try await world()
-        #expect(await world.run("validate cluster demo.example.com").text.contains("\(Self.roll) --reboot --yes"))
+        #expect(
+            await world.run("validate cluster demo.example.com").exited(0).text.contains("\(Self.roll) --reboot --yes")
+        )
         #expect(try await world.succeed(Self.roll).contains("No rolling-update required."))
         #expect(try await world.succeed("\(Self.roll) --reboot").contains("drain and reboot 2 machines, 1 at a time"))
         #expect(await world.fleet.log == [])
@@ -75,8 +77,8 @@ import Testing
         let marker = try ClusterLayout(clusterName: Fleet.cluster).rolloutMarker()
         await world.fleet.require(available: 3)
         #expect(await world.run("\(Self.roll) --reboot --yes --drain-timeout 3s").code == 1)
-        #expect(await world.bench.store.read(marker) != nil)
+        #expect(try await world.bench.store.read(marker) != nil)
         try await world.succeed("\(Self.roll) --abort --yes")
-        #expect(await world.bench.store.read(marker) == nil)
+        #expect(try await world.bench.store.read(marker) == nil)
     }
 }

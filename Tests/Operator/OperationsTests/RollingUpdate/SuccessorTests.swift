@@ -27,7 +27,7 @@ import Testing
         try await world.bench.edit("ig nodes", "metadata:\n", "metadata:\n" + annotation)
         try await world.bench.edit("ig nodes", "  role:", "  image: \(image)\n  role:")
         try await world.succeed("update cluster demo.example.com --yes")
-        let result = await world.run("rolling-update cluster demo.example.com --yes")
+        let result = await world.run("rolling-update cluster demo.example.com --yes").exited(1)
         #expect(result.text.contains("requires an approved image"), "\(result.text)")
         #expect(await world.fleet.log.isEmpty)
     }
@@ -38,10 +38,10 @@ import Testing
         bench.fileRepository.lacking = ["/kopslite/"]
         try await bench.succeed("create cluster demo.example.com --yes")
         for key in try await bench.store.list(StoreKey("demo.example.com/agents")) {
-            await bench.store.remove(key, when: .always)
+            try await bench.store.remove(key, when: .always)
         }
         let before = await bench.cloud.log
-        let result = await bench.run("rolling-update cluster demo.example.com --force --cloudonly --yes")
+        let result = await bench.run("rolling-update cluster demo.example.com --force --cloudonly --yes").exited(1)
         #expect(result.text.contains("is missing or altered"), "\(result.text)")
         #expect(await bench.cloud.log == before)
     }

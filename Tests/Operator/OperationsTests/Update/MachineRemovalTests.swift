@@ -49,11 +49,14 @@ import Testing
         #expect(await scene.bench.store.keys.filter { $0.contains("-b-1") || $0.contains("-c-1") }.isEmpty)
         #expect(try await places[0].reporting() == ["a"])
         #expect(
-            scene.bench.kube.removals.all == [
+            scene.bench.kube.removals == [
                 "/api/v1/nodes/control-plane-local-b-1", "/api/v1/nodes/control-plane-local-c-1",
             ]
         )
-        #expect(await scene.bench.run("update cluster demo.example.com").output == "No changes need to be applied\n")
+        #expect(
+            await scene.bench.run("update cluster demo.example.com").exited(0).output
+                == "No changes need to be applied\n"
+        )
     }
 
     @Test("an interrupted removal of groups is finished by running it again")
@@ -61,7 +64,7 @@ import Testing
         let scene = try await EtcdScene()
         for name in ["b", "c"] {
             let key = try StoreKey("\(EtcdScene.cluster)/spec/instancegroups/control-plane-local-\(name).json")
-            await scene.bench.store.remove(key, when: .always)
+            try await scene.bench.store.remove(key, when: .always)
         }
         let lost = await scene.bench.run("update cluster demo.example.com --yes")
         #expect(lost.code == 1 && lost.notes.contains("instance group control-plane-local-b"), "\(lost.text)")
@@ -113,7 +116,10 @@ import Testing
             #expect(result.code == 0, "\(hint): \(result.text)")
         }
         #expect(await scene.bench.cloud.machines.count == 2)
-        #expect(await scene.bench.run("update cluster demo.example.com").output == "No changes need to be applied\n")
+        #expect(
+            await scene.bench.run("update cluster demo.example.com").exited(0).output
+                == "No changes need to be applied\n"
+        )
     }
 
     /// The update is refused before anything is published, and the suggested command helps.
@@ -160,7 +166,7 @@ import Testing
         var scene = try await EtcdScene()
         try await scene.shrink()
         for name in ["b", "c"] { await scene.bench.cloud.deleteMachine("control-plane-local-\(name)-1", of: "") }
-        let refused = await scene.bench.run("update cluster demo.example.com --yes")
+        let refused = await scene.bench.run("update cluster demo.example.com --yes").exited(1)
         #expect(refused.notes.contains("control-plane-local-b-1 does not exist; restore it with kopslite revert 1"))
         #expect(await scene.bench.run("revert 1 --name demo.example.com --yes").code == 0)
         #expect(await scene.bench.cloud.machines.count == 4)
@@ -172,8 +178,10 @@ import Testing
         func delete(_ name: String, _ options: String = "--yes") async -> Bench.Result {
             await scene.bench.run("delete instance control-plane-local-\(name)-1 --name demo.example.com", options)
         }
-        #expect(await delete("b", "").output.contains("etcd main runs without member b"))
+        #expect(await delete("b", "").exited(0).output.contains("etcd main runs without member b"))
         #expect(await delete("b").code == 0)
+        // Its turn runs out, so that only etcd objects from here on.
+        scene.bench.kube["leases"] = []
         let refused = await delete("c")
         #expect(refused.code == 1 && refused.notes.contains("would have no quorum"), "\(refused.text)")
         #expect(refused.notes.contains("create it again with kopslite update cluster demo.example.com --yes"))
@@ -219,7 +227,7 @@ import Testing
         try await bench.report(.sample("nodes-9", .failed))
         bench.kubeFailure = "connection refused"
         let line = "delete instance nodes-9 --name demo.example.com"
-        #expect(await bench.run(line).output.hasPrefix("leftovers of machine/nodes-9"))
+        #expect(await bench.run(line).exited(0).output.hasPrefix("leftovers of machine/nodes-9"))
         let first = await bench.run(line, "--yes")
         #expect(first.code == 0 && first.notes.contains("once it does: kopslite \(line)\n"), "\(first.text)")
         #expect(await bench.store.keys.count == 3)
@@ -227,7 +235,7 @@ import Testing
         bench.kubeFailure = nil
         bench.kube.nodes = [["metadata": ["name": "nodes-9"]]]
         #expect(await bench.run(line, "--yes").code == 0)
-        #expect(bench.kube.removals.all == ["/api/v1/nodes/nodes-9"])
+        #expect(bench.kube.removals == ["/api/v1/nodes/nodes-9"])
     }
 }
 

@@ -16,7 +16,7 @@ import Testing
         let failure = AgentFailure(code: "x", message: "\u{1B}]0;owned\u{7}\u{9B}2J")
         try await bench.report(.sample("nodes-1", .failed, failure: failure))
         for line in ["watch cluster demo.example.com --once", "validate cluster demo.example.com"] {
-            let text = await bench.run(line).text
+            let text = await bench.run(line).exited(line.hasPrefix("watch") ? 0 : 2).text
             #expect(text.contains("]0;owned"), "\(text)")
             #expect(Set(text.unicodeScalars).isDisjoint(with: ["\u{1B}", "\u{7}", "\u{9B}"]), "\(text)")
         }
@@ -30,8 +30,12 @@ import Testing
         let rotation = "create keypair kubernetes-ca --name demo.example.com"
         for (key, place) in [(worker, "nodes-1"), (nil, TestMachine.name), (worker, TestMachine.name)] {
             try await bench.report(forged, with: key, as: place)
-            #expect(await bench.run(rotation).notes.contains("has not been applied by \(TestMachine.name)"))
-            #expect(await bench.run("validate cluster demo.example.com").text.contains("status/\(place)/nodeup.json"))
+            await bench.refuse(rotation, saying: "has not been applied by \(TestMachine.name)")
+            #expect(
+                await bench.run("validate cluster demo.example.com").exited(2).text.contains(
+                    "status/\(place)/nodeup.json"
+                )
+            )
         }
         try await bench.report(.sample("nodes-1", .converged), with: worker)
         try await bench.report(forged, with: bench.machineKey(TestMachine.name))
@@ -47,30 +51,21 @@ import Testing
     }
 
     /// A bucket in which the worker's reports and its group's spec cannot be read.
-    private struct RefusingStore: StateStore {
-        let base: any StateStore
-        let code: String
-        var url: String { base.url }
-
-        func read(_ key: StoreKey) async throws -> StoredObject? {
-            guard key.parts.contains("nodes-1") || key.parts.last == "nodes.json" && key.parts[1] == "spec" else {
-                return try await base.read(key)
-            }
-            throw StoreError.refused(StoreRefusal(code: code, url: url, reason: "\(key)", hint: ""))
+    private func refusing(_ store: TestStore, with code: String) -> HookedStore {
+        var bucket = HookedStore(base: store)
+        bucket.before = { request in
+            let parts = request.key.parts
+            guard request.kind == .read, parts.contains("nodes-1") || parts.last == "nodes.json" && parts[1] == "spec"
+            else { return }
+            throw StoreError.refused(StoreRefusal(code: code, url: store.url, reason: "\(request.key)", hint: ""))
         }
-        func list(_ prefix: StoreKey) async throws -> [StoreKey] { try await base.list(prefix) }
-        func write(_ bytes: [UInt8], to key: StoreKey, when condition: WriteCondition) async throws -> ObjectVersion {
-            try await base.write(bytes, to: key, when: condition)
-        }
-        func remove(_ key: StoreKey, when condition: WriteCondition) async throws {
-            try await base.remove(key, when: condition)
-        }
+        return bucket
     }
 
     @Test func aReportThatIsTooLargeIsOnlyDamaged() async throws {
         let bench = try await Bench.withGeneration()
         try await bench.report(.sample("nodes-1", .converged))
-        let bucket = RefusingStore(base: bench.store, code: "object-too-large")
+        let bucket = refusing(bench.store, with: "object-too-large")
         let store = ClusterRepository(store: bucket, keyringDirectory: bench.keyringDirectory).store
         let board = try await StatusBoard.read(of: "demo.example.com", in: store)
         #expect(board.damaged == ["demo.example.com/status/nodes-1/nodeup.json"])
@@ -81,7 +76,7 @@ import Testing
     @Test func aRefusedReportIsOnlyDamagedIfOthersCanBeRead() async throws {
         let bench = try await Bench.withGeneration()
         try await bench.report(.sample("nodes-1", .converged))
-        let bucket = RefusingStore(base: bench.store, code: "store-denied")
+        let bucket = refusing(bench.store, with: "store-denied")
         let store = ClusterRepository(store: bucket, keyringDirectory: bench.keyringDirectory).store
         await #expect(throws: StoreError.self) { try await StatusBoard.read(of: "demo.example.com", in: store) }
         try await bench.report(.sample("nodes-2", .converged))
@@ -102,8 +97,8 @@ import Testing
         bench.cloud = TestCloud(outputs: ["nodes-1 id": Array(text.utf8)], isReal: true)
         try await bench.succeed("update cluster demo.example.com --yes")
         let line = "toolbox exec nodes-1 --name demo.example.com -- id"
-        #expect(await bench.run(line).output == text)
+        #expect(await bench.run(line).exited(0).output == text)
         bench.isTerminal = true
-        #expect(await bench.run(line).output == "ok\n\u{FFFD}]0;owned\u{FFFD}")
+        #expect(await bench.run(line).exited(0).output == "ok\n\u{FFFD}]0;owned\u{FFFD}")
     }
 }
