@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-public import CloudObjects
+package import CloudObjects
 
 /// A provider of machines, networks and volumes.
 ///
 /// Cloud resources are objects for the engine that also converges machines, so their plans are printed and
 /// applied, and fail, in the same way.
-public protocol Cloud: Sendable {
+package protocol Cloud: Sendable {
     /// The name used in specifications, such as `local`.
     var name: String { get }
     /// Looks at the existing resources of a cluster, at each of them once.
@@ -32,24 +32,24 @@ public protocol Cloud: Sendable {
 
 extension Cloud {
     /// Ignores the snapshot, for clouds in which another look costs little.
-    public func trusting(_ snapshot: (any CloudSnapshot)?) -> Self { self }
+    package func trusting(_ snapshot: (any CloudSnapshot)?) -> Self { self }
 
     /// Does nothing, for clouds that have their images at hand.
-    public func prepare(_ desired: DesiredCloud) async throws -> [String: String] { [:] }
+    package func prepare(_ desired: DesiredCloud) async throws -> [String: String] { [:] }
 
     /// All existing resources, for clouds in which nobody else can depend on them.
-    public func inventory(toDelete clusterName: String) async throws -> CloudInventory {
+    package func inventory(toDelete clusterName: String) async throws -> CloudInventory {
         try await inventory(of: clusterName)
     }
 
     /// The existing resources of a cluster.
-    public func inventory(of clusterName: String) async throws -> CloudInventory {
+    package func inventory(of clusterName: String) async throws -> CloudInventory {
         try await snapshot(of: clusterName).inventory
     }
 }
 
 /// The resources of a cluster as they were found.
-public protocol CloudSnapshot: Sendable {
+package protocol CloudSnapshot: Sendable {
     /// What there is.
     var inventory: CloudInventory { get }
     /// The changes that would establish `desired`, sorted, such as `create machine nodes-1`; empty if there are none.
@@ -61,5 +61,5 @@ public protocol CloudSnapshot: Sendable {
 
 extension CloudSnapshot {
     /// Returns `nil`.
-    public func location() async -> CloudLocation? { nil }
+    package func location() async -> CloudLocation? { nil }
 }

@@ -1,38 +1,33 @@
 // SPDX-License-Identifier: Apache-2.0
-public import ClusterAPI
-public import FoundationEssentials
+package import ClusterAPI
+package import FoundationEssentials
 
 /// The existing resources of a cluster.
-public struct CloudInventory: Sendable, Equatable {
-    /// An existing machine.
-    public struct Machine: Sendable, Equatable {
+package struct CloudInventory: Sendable, Equatable {
+    package struct Machine: Sendable, Equatable {
         /// The name, unique in the cluster.
-        public var name: String
-        /// The instance group's name.
-        public var instanceGroup: String
-        /// The machine's role.
-        public var role: InstanceRole
-        /// The machine's zone.
-        public var zone: String
+        package var name: String
+        package var instanceGroup: String
+        package var role: InstanceRole
+        package var zone: String
         /// The IPv4 address in the machines' network.
-        public var address: String
+        package var address: String
         /// `running` or `stopped`.
-        public var state: String
+        package var state: String
         /// When it was last started; `nil` if it is stopped or the cloud does not know.
-        public var launched: Date?
+        package var launched: Date?
         /// The ``DesiredMachine/launchDigest`` that it was launched from; empty if the cloud does not know.
-        public var launchDigest = LaunchDigest()
+        package var launchDigest = LaunchDigest()
         /// The address at which operators reach it, if that is another one.
-        public var publicAddress: String?
+        package var publicAddress: String?
         /// Whether a rolling update has taken it out of a group that launches machines by itself.
-        public var isDetached = false
+        package var isDetached = false
         /// Whether its group in the cloud no longer launches machines in its subnet.
         package var isOutsideItsGroup = false
         /// The cloud's name for its size; `nil` if the cloud does not say.
         package var machineType: String?
 
-        /// Creates a value from its parts.
-        public init(
+        package init(
             name: String,
             instanceGroup: String,
             role: InstanceRole,
@@ -51,12 +46,10 @@ public struct CloudInventory: Sendable, Equatable {
         }
     }
 
-    /// The machines.
-    public var machines: [Machine]
-    /// The volumes.
-    public var volumes: [String]
+    package var machines: [Machine]
+    package var volumes: [String]
     /// The networks, by the names that the cloud uses.
-    public var networks: [String]
+    package var networks: [String]
     /// The instance groups that have resources of their own, which may outlast their machines.
     package var groups: [String] = []
     /// The kind, name and ID of everything else that a deletion would remove.
@@ -66,8 +59,7 @@ public struct CloudInventory: Sendable, Equatable {
     /// Where a deletion would take place.
     package var location: CloudLocation?
 
-    /// Creates a value from its parts.
-    public init(machines: [Machine] = [], volumes: [String] = [], networks: [String] = []) {
+    package init(machines: [Machine] = [], volumes: [String] = [], networks: [String] = []) {
         self.machines = machines
         self.volumes = volumes
         self.networks = networks

@@ -4,7 +4,7 @@
 ///
 /// A machine is outdated if a part differs from what it would be launched with today. Clouds keep the parts with their
 /// machines, so a release that changes a part's name, or how it is computed, replaces every machine.
-public struct LaunchDigest: Sendable, Equatable {
+package struct LaunchDigest: Sendable, Equatable {
     package enum Part: String, Sendable {
         case additionalUserData, disk, image, nodeup, setting, zone
         case machineType = "machine type"
@@ -15,10 +15,9 @@ public struct LaunchDigest: Sendable, Equatable {
     }
 
     /// The parts by their names, with any that another release has added.
-    public var parts: [String: String]
+    package var parts: [String: String]
 
-    /// Creates a digest from its parts.
-    public init(_ parts: [String: String] = [:]) { self.parts = parts }
+    package init(_ parts: [String: String] = [:]) { self.parts = parts }
 
     package subscript(part: Part) -> String? {
         get { parts[part.rawValue] }

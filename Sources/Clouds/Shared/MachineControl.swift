@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
 /// A cloud that can delete single machines.
-public protocol MachineDeleting: Cloud {
+package protocol MachineDeleting: Cloud {
     /// Deletes a machine but not its volumes.
     func deleteMachine(_ machine: String, of clusterName: String) async throws
 }
 
 /// Operations on single machines, which some clouds support.
-public protocol MachineControl: MachineDeleting {
+package protocol MachineControl: MachineDeleting {
     /// Shuts a machine down and waits until it has stopped; a stopped machine is left alone.
     func stop(machine: String, of clusterName: String) async throws
     /// Starts an existing machine; a running one is left alone.
@@ -19,16 +19,13 @@ public protocol MachineControl: MachineDeleting {
 }
 
 /// The result of a program in a machine.
-public struct Execution: Sendable, Equatable {
+package struct Execution: Sendable, Equatable {
     /// The exit status; 128 plus the signal's number if a signal ended it.
-    public var status: Int
-    /// The standard output.
-    public var standardOutput: [UInt8]
-    /// The standard error output.
-    public var standardError: [UInt8]
+    package var status: Int
+    package var standardOutput: [UInt8]
+    package var standardError: [UInt8]
 
-    /// Creates a result from its parts.
-    public init(status: Int, standardOutput: [UInt8] = [], standardError: [UInt8] = []) {
+    package init(status: Int, standardOutput: [UInt8] = [], standardError: [UInt8] = []) {
         self.status = status
         self.standardOutput = standardOutput
         self.standardError = standardError

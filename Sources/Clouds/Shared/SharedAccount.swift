@@ -11,11 +11,10 @@ package protocol SharedAccount: Cloud {
 }
 
 /// Where in a cloud a cluster is.
-public struct CloudLocation: Sendable, Equatable, CustomStringConvertible {
+package struct CloudLocation: Sendable, Equatable, CustomStringConvertible {
     /// The account that the credentials belong to; `nil` if the cloud does not say.
-    public let account: String?
-    /// The region.
-    public let region: String
+    package let account: String?
+    package let region: String
 
     /// What the cloud calls an account.
     private let noun: String
@@ -25,5 +24,5 @@ public struct CloudLocation: Sendable, Equatable, CustomStringConvertible {
     }
 
     /// Both in one line.
-    public var description: String { "\(noun) \(account ?? "unknown"), region \(region)" }
+    package var description: String { "\(noun) \(account ?? "unknown"), region \(region)" }
 }

@@ -1,23 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
-public import Core
-public import NodeAPI
-public import NodeTasks
+package import Core
+package import NodeAPI
+package import NodeTasks
 import StateStore
 import SystemPackage
 
 /// The part of a node that does not depend on its cluster or identity, and can thus be baked into an image.
-public struct MachineImage: Sendable {
+package struct MachineImage: Sendable {
     /// The Kubernetes release, such as `1.20.2`.
-    public let kubernetesVersion: String
-    /// The container runtime.
-    public let runtime: ContainerRuntime
+    package let kubernetesVersion: String
+    package let runtime: ContainerRuntime
     /// The role; an image for control planes also serves workers.
-    public let role: InstanceRole
+    package let role: InstanceRole
     /// The downloaded files, by name.
-    public let assets: [String: Asset]
+    package let assets: [String: Asset]
 
-    /// Creates an image from its parts.
-    public init(kubernetesVersion: String, runtime: ContainerRuntime, role: InstanceRole, assets: [String: Asset]) {
+    package init(kubernetesVersion: String, runtime: ContainerRuntime, role: InstanceRole, assets: [String: Asset]) {
         self.kubernetesVersion = kubernetesVersion
         self.runtime = runtime
         self.role = role
@@ -27,7 +25,7 @@ public struct MachineImage: Sendable {
     /// The tasks, which are among those of every node with these files, so that its first run finds them done.
     ///
     /// - Throws: ``Failure``, like ``NodeGraph/tasks(for:)``.
-    public func tasks(on facts: NodeFacts) throws -> [any NodeTask] {
+    package func tasks(on facts: NodeFacts) throws -> [any NodeTask] {
         let context = try NodeContext(inputs(facts))
         let builders: [any NodeBuilder] = [RuntimeBuilder(), ImagesBuilder(), PackagesBuilder()]
         let programs = ["kubelet", "kubectl", "protokube"].compactMap { name in

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-public import NodeTasks
+package import NodeTasks
 
 /// The complete list of tasks that make a machine a node.
-public enum NodeGraph {
+package enum NodeGraph {
     /// Ordered by urgency: of the tasks that can run, the engine starts the first, so slow tasks and those that others
     /// wait for come first.
     private static let builders: [any NodeBuilder] = [
@@ -25,7 +25,7 @@ public enum NodeGraph {
     /// - Throws: ``Failure`` with the code `kubernetes-version-invalid`, `kubernetes-version-unsupported`,
     ///   `runtime-unsupported`, `asset-missing`, `authority-missing`, `keyset-missing`, `api-address-missing` or
     ///   `taint-invalid`.
-    public static func tasks(for inputs: NodeInputs) throws -> [any NodeTask] {
+    package static func tasks(for inputs: NodeInputs) throws -> [any NodeTask] {
         let context = try NodeContext(inputs)
         let all: [any NodeTask] = try builders.flatMap { try $0.tasks(for: context) }
         return ProxyBuilder.ordering(all, in: context)
@@ -34,7 +34,7 @@ public enum NodeGraph {
     /// The certificate tasks of a machine, which can be renewed without changing anything else.
     ///
     /// - Throws: ``Failure``, like ``tasks(for:)``.
-    public static func certificates(for inputs: NodeInputs) throws -> [any NodeTask] {
+    package static func certificates(for inputs: NodeInputs) throws -> [any NodeTask] {
         try tasks(for: inputs).filter { $0 is CertificateTask }
     }
 }

@@ -1,51 +1,47 @@
 // SPDX-License-Identifier: Apache-2.0
-public import FoundationEssentials
-public import NodeAPI
-public import PKI
-public import StateStore
-public import SystemPackage
+package import FoundationEssentials
+package import NodeAPI
+package import PKI
+package import StateStore
+package import SystemPackage
 
 /// Everything a node is built from, acquired before anything is planned so that builders need no I/O.
 ///
 /// - Shape: sealed as JSON, mode 0600, at ``path``, which lets later runs work without a network.
-public struct NodeInputs: Codable, Sendable, Equatable {
+package struct NodeInputs: Codable, Sendable, Equatable {
     /// The machine's identity.
-    public var boot: BootConfig
-    /// The generation that the configuration comes from.
-    public var followed: FollowedGeneration
-    /// The configuration of the machine's instance group.
-    public var config: NodeConfig
+    package var boot: BootConfig
+    package var followed: FollowedGeneration
+    package var config: NodeConfig
     /// The only files that the machine may download; `nil` if the cluster is not sealed.
-    public var lock: AssetLock?
+    package var lock: AssetLock?
     /// The keysets with private keys that the machine's role may read, by name: `kubernetes-ca`, `etcd-clients-ca`,
     /// `front-proxy-ca` and `service-account` on the control plane, none on workers.
-    public var keysets: [String: Keyset]
+    package var keysets: [String: Keyset]
     /// The certificate and key with which a worker requests its first certificate, PEM.
-    public var joinCertificate: String?
+    package var joinCertificate: String?
     /// The key with which API servers encrypt Secrets, 32 bytes in Base64; `nil` on workers.
-    public var encryptionKey: String?
+    package var encryptionKey: String?
     /// The keys that have succeeded it in rotations, by the ID of their reader key; `nil` if there are none.
-    public var laterEncryptionKeys: [String: String]?
+    package var laterEncryptionKeys: [String: String]?
     /// The operators' secrets for machines of this role, by name.
-    public var secrets: [String: [UInt8]]
+    package var secrets: [String: [UInt8]]
     /// The addresses of the API servers when the inputs were read, from which the local API address starts.
-    public var apiAddresses: [String]
+    package var apiAddresses: [String]
     /// When the newest of those was published; `nil` if they are not from the store.
-    public var apiAddressesDate: Date?
+    package var apiAddressesDate: Date?
     /// Facts about the machine that influence its tasks.
-    public var facts: NodeFacts
+    package var facts: NodeFacts
     /// The generation's mark; `nil` if it has none.
     package var urgency: Urgency?
     /// Whether the generation is applied without asking the programs first; `nil` means no.
     package var skipsPreflight: Bool?
 
-    /// The path of the sealed inputs.
-    public static let path: FilePath = "/var/lib/kopslite/inputs.json"
+    package static let path: FilePath = "/var/lib/kopslite/inputs.json"
     /// The directory of the downloaded assets, each named by its SHA-256.
-    public static let cache: FilePath = "/var/lib/kopslite/assets"
+    package static let cache: FilePath = "/var/lib/kopslite/assets"
 
-    /// Makes inputs from their parts.
-    public init(
+    package init(
         boot: BootConfig,
         followed: FollowedGeneration,
         config: NodeConfig,
@@ -73,21 +69,21 @@ public struct NodeInputs: Codable, Sendable, Equatable {
 }
 
 /// Facts about a machine that influence its tasks.
-public struct NodeFacts: Codable, Sendable, Equatable {
+package struct NodeFacts: Codable, Sendable, Equatable {
     /// The cgroup version for kubelet, 1 or 2; a hybrid hierarchy counts as 1.
-    public var cgroupVersion: Int
+    package var cgroupVersion: Int
     /// Whether the machine is a container, in which case some kernel settings belong to its host.
-    public var isContainer: Bool
+    package var isContainer: Bool
     /// Whether conntrack's limits can be set; they are read-only in a network namespace.
-    public var conntrackWritable: Bool
+    package var conntrackWritable: Bool
     /// The file with the name servers for pods, if `/etc/resolv.conf` names a stub that they cannot reach.
-    public var resolverFile: String?
+    package var resolverFile: String?
     /// The name servers for pods, if no file of the machine is fit for them.
     package var podResolver: PodResolver?
     /// Whether root has a kubeconfig file of its own, which is then left alone; `nil` means no.
-    public var hasOwnKubeconfig: Bool?
+    package var hasOwnKubeconfig: Bool?
     /// Whether the `docker` command is a package of its own, as from Debian 13 on; `nil` means no.
-    public var hasDockerCLIPackage: Bool?
+    package var hasDockerCLIPackage: Bool?
     /// Whether a gossip agent has been configured, which has to stop if the cluster has no gossip; `nil` means no.
     package var hasGossipAgent: Bool?
     /// The service that keeps the clock right; `nil` if none is installed.
@@ -97,8 +93,7 @@ public struct NodeFacts: Codable, Sendable, Equatable {
     /// Whether neither containerd nor runc is where a package would put it; `nil` means no.
     package var lacksRuntimePackages: Bool?
 
-    /// Makes facts from their parts.
-    public init(cgroupVersion: Int, isContainer: Bool, conntrackWritable: Bool) {
+    package init(cgroupVersion: Int, isContainer: Bool, conntrackWritable: Bool) {
         self.cgroupVersion = cgroupVersion
         self.isContainer = isContainer
         self.conntrackWritable = conntrackWritable

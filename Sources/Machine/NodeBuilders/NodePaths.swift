@@ -1,22 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package import NodeAPI
-public import SystemPackage
+package import SystemPackage
 
 /// The paths of a node's files; those that other programs than nodeup read are public.
-public enum NodePaths {
+package enum NodePaths {
     /// The directory for the programs that nodeup installs.
-    public static let binaries: FilePath = "/usr/local/bin"
-    /// The CNI plugins.
-    public static let cniBinaries: FilePath = "/opt/cni/bin"
+    package static let binaries: FilePath = "/usr/local/bin"
+    package static let cniBinaries: FilePath = "/opt/cni/bin"
     /// The CNI network configuration, written by the pod network's pod.
-    public static let cniConfiguration: FilePath = "/etc/cni/net.d"
+    package static let cniConfiguration: FilePath = "/etc/cni/net.d"
     /// etcd's programs: `etcd`, `etcdctl` and `etcdutl`.
-    public static let etcd: FilePath = "/opt/etcd"
+    package static let etcd: FilePath = "/opt/etcd"
     /// The static pods that kubelet runs.
-    public static let manifests: FilePath = "/etc/kubernetes/manifests"
+    package static let manifests: FilePath = "/etc/kubernetes/manifests"
     /// The static pods that protokube copies to ``manifests`` once their dependencies serve: the API server after etcd,
     /// the others after the API server.
-    public static let deferredManifests: FilePath = "/var/lib/kopslite/manifests"
+    package static let deferredManifests: FilePath = "/var/lib/kopslite/manifests"
     /// The last manifests that have worked, with which a control plane boots.
     package static let workingManifests: FilePath = "/var/lib/kopslite/working-manifests"
     /// The declared manifests that have failed; protokube tries one again once its file here is removed.
@@ -25,25 +24,23 @@ public enum NodePaths {
     package static let urgentTrial: FilePath = "/run/kopslite/urgent-trial"
     /// Has the time since which this machine's API server has not been ready, in seconds since 1970.
     package static let apiOutage: FilePath = "/var/lib/kopslite/api-outage"
-    /// The API server's file in both directories.
-    public static let apiServerManifest = "kube-apiserver.json"
-    /// The file name of the controller manager's manifest.
-    public static let controllerManagerManifest = "kube-controller-manager.json"
+    package static let apiServerManifest = "kube-apiserver.json"
+    package static let controllerManagerManifest = "kube-controller-manager.json"
     /// The report of nodeup's last run.
-    public static let nodeupStatus: FilePath = "/var/lib/kopslite/nodeup-status.json"
+    package static let nodeupStatus: FilePath = "/var/lib/kopslite/nodeup-status.json"
     /// Certificates and keys, in one directory per program.
-    public static let pki: FilePath = "/etc/kubernetes/pki"
+    package static let pki: FilePath = "/etc/kubernetes/pki"
     /// The certificate authorities that every program on the machine may trust.
-    public static let authority: FilePath = "/etc/kubernetes/pki/ca.crt"
+    package static let authority: FilePath = "/etc/kubernetes/pki/ca.crt"
     /// The directory of an etcd cluster's certificates: `ca.crt`, `server.crt` and `server.key`, protokube's
     /// `client.crt` and `client.key`, and `peer-ca.crt`, `peer.crt` and `peer.key` for traffic between members.
-    public static func etcdPKI(of etcdCluster: String) -> FilePath { pki.appending("etcd-\(etcdCluster)") }
+    package static func etcdPKI(of etcdCluster: String) -> FilePath { pki.appending("etcd-\(etcdCluster)") }
     /// The operators' secrets, one file each.
-    public static let secrets: FilePath = FilePath(NodeConfig.secretsDirectory)
+    package static let secrets: FilePath = FilePath(NodeConfig.secretsDirectory)
     /// The administrator's `admin.crt` and `admin.key`, which protokube uses as well.
-    public static let adminPKI: FilePath = "/etc/kubernetes/pki/admin"
+    package static let adminPKI: FilePath = "/etc/kubernetes/pki/admin"
     /// The administrator's kubeconfig on a control-plane machine.
-    public static let adminKubeconfig: FilePath = "/etc/kubernetes/admin.conf"
+    package static let adminKubeconfig: FilePath = "/etc/kubernetes/admin.conf"
 
     /// On AWS, kube-proxy's hosts file, which `nodeup network` keeps equal to the machine's.
     package static let hostsCopy: FilePath = "/run/kopslite-hosts"

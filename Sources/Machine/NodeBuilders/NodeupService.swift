@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
 /// The unit that runs nodeup at every boot; user-data, a package or `nodeup join` installs it.
-public enum NodeupService {
-    /// The unit's name.
-    public static let name = "nodeup.service"
+package enum NodeupService {
+    package static let name = "nodeup.service"
     /// The unit as shipped in `systemd/`.
-    public static let definition = String(decoding: PackageResources.nodeup_service, as: UTF8.self)
+    package static let definition = String(decoding: PackageResources.nodeup_service, as: UTF8.self)
     package static let monitor = "nodeup-monitor.service"
     package static let follow = FollowBuilder.service
     package static let followTimer = FollowBuilder.timer

@@ -2,20 +2,19 @@
 import Core
 
 /// Names a cloud object, whether or not it exists yet.
-public struct ResourceReference: Sendable, Hashable, CustomStringConvertible {
+package struct ResourceReference: Sendable, Hashable, CustomStringConvertible {
     /// The kind of object, such as `volume`.
-    public let kind: String
-    /// The object's name.
-    public let name: String
+    package let kind: String
+    package let name: String
 
     package init(kind: String, name: String) { (self.kind, self.name) = (kind, name) }
 
     /// The kind and the name, such as `volume/a.etcd-main`.
-    public var description: String { "\(kind)/\(name)" }
+    package var description: String { "\(kind)/\(name)" }
 }
 
 /// The value of a cloud object's attribute.
-public enum AttributeValue: Sendable, Equatable, CustomStringConvertible {
+package enum AttributeValue: Sendable, Equatable, CustomStringConvertible {
     case text(String)
     case number(Int)
     case flag(Bool)
@@ -29,7 +28,7 @@ public enum AttributeValue: Sendable, Equatable, CustomStringConvertible {
     case reference(ResourceReference)
 
     /// A value of which nothing is known yet.
-    public static let pending = unknown("(known after apply)")
+    package static let pending = unknown("(known after apply)")
 
     /// A list of texts in no particular order.
     package static func texts(_ texts: some Sequence<String>) -> Self { .list(Set(texts).sorted().map(Self.text)) }
@@ -38,7 +37,7 @@ public enum AttributeValue: Sendable, Equatable, CustomStringConvertible {
     package static func texts(byKey texts: [String: String]) -> Self { .map(texts.mapValues(Self.text)) }
 
     /// The value as a plan shows it.
-    public var description: String {
+    package var description: String {
         switch self {
         case .text(let text), .unknown(let text): text
         case .number(let number): "\(number)"

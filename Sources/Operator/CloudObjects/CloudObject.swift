@@ -3,7 +3,7 @@
 /// Something in a cloud, as a value.
 ///
 /// Declared and found objects have the same type, so a plan compares two values.
-public protocol CloudObject<Reader, Writer>: Sendable {
+package protocol CloudObject<Reader, Writer>: Sendable {
     /// Read-only access to the cloud.
     associatedtype Reader: Sendable
     /// Write access to the cloud.
@@ -47,27 +47,27 @@ public protocol CloudObject<Reader, Writer>: Sendable {
 
 extension CloudObject {
     /// Every attribute can be changed in place.
-    public static var immutable: Set<String> { [] }
+    package static var immutable: Set<String> { [] }
     /// Nothing else changes an attribute.
-    public static var volatile: Set<String> { [] }
+    package static var volatile: Set<String> { [] }
     /// The object keeps its identity.
-    public static var isVersioned: Bool { false }
+    package static var isVersioned: Bool { false }
     /// Only references decide the order.
-    public var prerequisites: [ResourceReference] { [] }
+    package var prerequisites: [ResourceReference] { [] }
 
     /// Whatever is found is complete.
-    public var isComplete: Bool { true }
+    package var isComplete: Bool { true }
     /// Allows every change.
-    public func check(against found: Self) throws {}
+    package func check(against found: Self) throws {}
     /// Calls every change a modification.
-    public static func action(changing attributes: Set<String>) -> PlanEntry.Action { .modify }
+    package static func action(changing attributes: Set<String>) -> PlanEntry.Action { .modify }
     /// No action costs anything.
-    public static func cost(of action: PlanEntry.Action, changing attributes: Set<String>) -> MachineCost {
+    package static func cost(of action: PlanEntry.Action, changing attributes: Set<String>) -> MachineCost {
         .nothing
     }
 
     /// What other objects use to refer to this one.
-    public var reference: ResourceReference { ResourceReference(kind: Self.kind, name: name) }
+    package var reference: ResourceReference { ResourceReference(kind: Self.kind, name: name) }
 
     /// Refers to an object of this kind by its name.
     package static func reference(_ name: String) -> AttributeValue {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 /// What a change costs the machines that are running, from least to most.
-public enum MachineCost: Sendable, Comparable {
+package enum MachineCost: Sendable, Comparable {
     /// They are not disturbed.
     case nothing
     /// A service reads its configuration again.

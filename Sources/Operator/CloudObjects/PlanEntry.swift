@@ -1,28 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
-public import Convergence
+package import Convergence
 
 /// One resource in the plan of an update, with its changes.
-public struct PlanEntry: Sendable, Equatable, Comparable, CustomStringConvertible {
-    /// The kind of change.
-    public enum Action: String, Sendable {
+package struct PlanEntry: Sendable, Equatable, Comparable, CustomStringConvertible {
+    package enum Action: String, Sendable {
         case create
         case modify
         case delete
         case start
     }
 
-    /// The kind of change.
-    public var action: Action
+    package var action: Action
     /// `network`, `volume` or `machine` in a cloud; otherwise the whole resource, such as `keyset/kubernetes-ca`.
-    public var kind: String
+    package var kind: String
     /// The name in the cloud, unique in the cluster; empty for anything else.
-    public var name: String
+    package var name: String
     /// The changes as a dry run shows them.
-    public var changes: [Change]
-    /// Additional information for people.
-    public var notes: [String]
+    package var changes: [Change]
+    package var notes: [String]
     /// What the entry costs the machines.
-    public internal(set) var cost = MachineCost.nothing
+    package internal(set) var cost = MachineCost.nothing
     /// What an operator should know although the change can be made; unlike notes, it is also shown with `--yes`.
     package var warnings: [String] = []
     /// Those notes of a preview for which the update itself would be refused.
@@ -36,8 +33,7 @@ public struct PlanEntry: Sendable, Equatable, Comparable, CustomStringConvertibl
     /// Those of them whose changes are approved by their new values, since more is not known yet.
     var open: Set<String> = []
 
-    /// Creates a value from its parts.
-    public init(_ action: Action, _ kind: String, _ name: String = "", changes: [Change] = [], notes: [String] = []) {
+    package init(_ action: Action, _ kind: String, _ name: String = "", changes: [Change] = [], notes: [String] = []) {
         (self.action, self.kind, self.name) = (action, kind, name)
         (self.changes, self.approves, self.notes) = (changes, changes, notes)
     }
@@ -60,17 +56,16 @@ public struct PlanEntry: Sendable, Equatable, Comparable, CustomStringConvertibl
     }
 
     /// The lines that a dry run prints below the resource.
-    public var details: [String] {
+    package var details: [String] {
         let lines: [String] = notes + changes.flatMap(\.lines)
         return cost == .nothing ? lines : lines + ["cost: \(cost)"]
     }
 
     /// What changes, such as `machine/nodes-1`.
-    public var resource: String { name.isEmpty ? kind : "\(kind)/\(name)" }
+    package var resource: String { name.isEmpty ? kind : "\(kind)/\(name)" }
     /// The line without details, such as `create machine nodes-1`.
-    public var description: String { "\(action.rawValue) \(name.isEmpty ? kind : "\(kind) \(name)")" }
-    /// Compares the resources.
-    public static func < (left: Self, right: Self) -> Bool { left.resource < right.resource }
+    package var description: String { "\(action.rawValue) \(name.isEmpty ? kind : "\(kind) \(name)")" }
+    package static func < (left: Self, right: Self) -> Bool { left.resource < right.resource }
 }
 
 extension [PlanEntry] {

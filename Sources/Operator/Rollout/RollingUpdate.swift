@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 import CloudObjects
 import Clouds
-public import ClusterAPI
-public import ClusterState
+package import ClusterAPI
+package import ClusterState
 import Core
 import StateStore
 
 /// Brings a cluster's machines to its published generation: control planes first and one at a time, then the workers.
 ///
 /// See <doc:0003-rolling-updates>.
-public struct RollingUpdate: Sendable {
+package struct RollingUpdate: Sendable {
     /// How a run has ended without an error.
-    public enum Outcome: Sendable {
+    package enum Outcome: Sendable {
         /// Every machine is up to date.
         case completed
         /// The next run goes on where this one has stopped.
@@ -26,10 +26,10 @@ public struct RollingUpdate: Sendable {
     let published: PublishedMachines
 
     /// The published specs.
-    public var cluster: ResolvedCluster { published.target.cluster }
+    package var cluster: ResolvedCluster { published.target.cluster }
 
     /// Reads a cluster's current generation; throws if there is none, or if its keyring is not at hand.
-    public init(
+    package init(
         of name: String,
         options: RolloutOptions = RolloutOptions(),
         in repository: ClusterRepository,
@@ -40,7 +40,7 @@ public struct RollingUpdate: Sendable {
     }
 
     /// What would be done; if Kubernetes does not answer, the plan does without it, unless it is for reboots.
-    public func plan() async throws -> RolloutPlan {
+    package func plan() async throws -> RolloutPlan {
         let launched = try await published.machines()
         var planner = try await RolloutPlanner(
             target: published.target,
@@ -75,7 +75,7 @@ public struct RollingUpdate: Sendable {
     /// - Throws: ``CommandFailure`` at the first machine that fails or takes too long, and if somebody else is running
     ///   a rolling update. No machine is touched afterwards, and the next run resumes.
     @discardableResult
-    public func run(_ plan: RolloutPlan, observer: any RolloutObserver) async throws -> Outcome {
+    package func run(_ plan: RolloutPlan, observer: any RolloutObserver) async throws -> Outcome {
         try await requireSuccessors(in: plan)
         try await refuseWorkersAhead(in: plan)
         // An unfinished update may have to bring the API back, and a reconciliation has asked before it published.
@@ -134,14 +134,14 @@ public struct RollingUpdate: Sendable {
     /// Asks whoever runs the update to stop once the current machines are ready.
     ///
     /// - Returns: Who that is; `nil` if nobody is running it.
-    public func pause() async throws -> String? {
+    package func pause() async throws -> String? {
         try await RolloutRequests(in: repository).request(.pause, of: cluster.name, now: world.now)
     }
 
     /// Ends an unfinished update: deleted machines are launched, nodes uncordoned and successors removed.
     ///
     /// - Returns: Who has been asked to do that; `nil` if nobody was running the update, and it has been done.
-    public func abort(observer: any RolloutObserver) async throws -> String? {
+    package func abort(observer: any RolloutObserver) async throws -> String? {
         if let holder = try await RolloutRequests(in: repository).request(.abort, of: cluster.name, now: world.now) {
             do {
                 // The holder may have just died.
@@ -156,7 +156,7 @@ public struct RollingUpdate: Sendable {
     }
 
     /// Returns once nobody runs a rolling update of a cluster; throws if somebody keeps doing so.
-    public static func refuseOther(
+    package static func refuseOther(
         of name: String,
         in repository: ClusterRepository,
         _ world: any World,

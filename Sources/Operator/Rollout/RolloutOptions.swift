@@ -1,36 +1,35 @@
 // SPDX-License-Identifier: Apache-2.0
-public import ClusterAPI
+package import ClusterAPI
 import ClusterState
 
 /// Which machines a rolling update covers, and how long it waits for them.
-public struct RolloutOptions: Sendable {
+package struct RolloutOptions: Sendable {
     /// The instance groups to update; empty for all.
-    public var groups: [String] = []
+    package var groups: [String] = []
     /// The roles to update; empty for all.
-    public var roles: [InstanceRole] = []
+    package var roles: [InstanceRole] = []
     /// Whether to replace machines even if they are up to date.
-    public var isForced = false
+    package var isForced = false
     /// Whether to also drain and reboot the machines that need a reboot.
-    public var reboots = false
+    package var reboots = false
     /// Whether to do without the Kubernetes API, so that nothing is drained and only machines' reports are awaited.
-    public var isCloudOnly = false
+    package var isCloudOnly = false
     /// Whether to add and remove workers until each group has its size.
-    public var resizes = false
+    package var resizes = false
     /// How long pods may take to leave a node.
-    public var drainTimeout = Duration.seconds(900)
+    package var drainTimeout = Duration.seconds(900)
     /// How long a machine may take to become ready.
-    public var validationTimeout = Duration.seconds(900)
+    package var validationTimeout = Duration.seconds(900)
     /// How long to wait between a drain and the update of the machine.
-    public var postDrainDelay = Duration.zero
+    package var postDrainDelay = Duration.zero
     /// How long a machine has to be ready before its turn is over, by role.
-    public var intervals: [InstanceRole: Duration] = [:]
+    package var intervals: [InstanceRole: Duration] = [:]
     /// Whether a worker's drain may begin while the last machine is on trial, unless workers have an interval.
     ///
     /// The observer then hears of a machine's turn before the last one has ended.
-    public var overlapsTrials = false
+    package var overlapsTrials = false
 
-    /// Creates the options for updating whatever needs it.
-    public init() {}
+    package init() {}
 
     /// The command that updates the same machines in the same way.
     package func command(for cluster: String) -> String { words(for: cluster, confirming: ["--yes"]) }
@@ -70,7 +69,7 @@ public struct RolloutOptions: Sendable {
 }
 
 /// Accompanies a rolling update; an error that it throws stops the update.
-public protocol RolloutObserver {
+package protocol RolloutObserver {
     /// Tells what is happening, in one line.
     func progress(_ line: String)
     /// Called before a machine is disturbed; again if the update is resumed before the machine is done.

@@ -1,36 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
-public import CloudObjects
-public import ClusterAPI
+package import CloudObjects
+package import ClusterAPI
 import Core
 
 /// What a rolling update will do to each instance group.
-public struct RolloutPlan: Sendable {
+package struct RolloutPlan: Sendable {
     /// A machine that exists.
-    public struct Machine: Sendable, Equatable {
+    package struct Machine: Sendable, Equatable {
         /// The name, which is also that of its Node.
-        public let name: String
-        /// The instance group's name.
-        public let group: String
-        /// The machine's role.
-        public let role: InstanceRole
+        package let name: String
+        package let group: String
+        package let role: InstanceRole
         /// Its address in the machines' network.
-        public let address: String
+        package let address: String
         /// `running` or `stopped`.
-        public let state: String
+        package let state: String
         /// The generation that it reports; `nil` if it has not reported one.
-        public let generation: Int?
+        package let generation: Int?
         /// What bringing it up to date costs.
-        public internal(set) var cost = MachineCost.nothing
+        package internal(set) var cost = MachineCost.nothing
         /// Why it costs that; empty if it costs nothing.
-        public internal(set) var reason = ""
+        package internal(set) var reason = ""
         /// Whether it has yet to apply the generation, or to be seen ready afterwards.
-        public internal(set) var needsUpdate = false
+        package internal(set) var needsUpdate = false
         /// The machine that is launched beside it to take its place; `nil` without a surge, or before its turn.
         ///
         /// Where groups launch machines, every replacement has one, whose name is empty while it is not known.
-        public internal(set) var successor: String?
+        package internal(set) var successor: String?
         /// Whether it has been taken out of its group for a surge, and is left to be drained and deleted.
-        public internal(set) var isDetached = false
+        package internal(set) var isDetached = false
         /// The name that such a machine would have.
         var twin: String?
         /// Whether it works at the moment.
@@ -56,45 +54,42 @@ public struct RolloutPlan: Sendable {
         package var isStarting: Bool { needsUpdate && cost == .nothing && generation == nil && !isDetached }
     }
 
-    /// An instance group.
-    public struct Group: Sendable {
+    package struct Group: Sendable {
         /// The group's completed spec.
-        public let spec: InstanceGroup
+        package let spec: InstanceGroup
         /// The machines that stay.
-        public internal(set) var machines: [Machine] = []
+        package internal(set) var machines: [Machine] = []
         /// The machines that have no turn of their own: successors, and those that the group does not need.
-        public internal(set) var extra: [Machine] = []
+        package internal(set) var extra: [Machine] = []
         /// The workers to launch.
-        public internal(set) var missing: [String] = []
+        package internal(set) var missing: [String] = []
         /// The workers to drain and delete.
-        public internal(set) var surplus: [String] = []
+        package internal(set) var surplus: [String] = []
         /// The successors from an earlier run that are outdated themselves, or no longer needed.
         var spares: [String] = []
         /// The instances in its warm pool to delete, so that none of them becomes a successor.
         var outdatedWarmed: [String] = []
         /// How many of the machines have a Node; `nil` if Kubernetes was not asked.
-        public internal(set) var nodes: Int?
+        package internal(set) var nodes: Int?
         /// How many machines at a time may get a successor before they are drained.
-        public internal(set) var surge = 0
+        package internal(set) var surge = 0
         /// How many machines are updated at a time.
-        public internal(set) var width = 1
+        package internal(set) var width = 1
 
-        /// The group's name.
-        public var name: String { spec.metadata.name }
+        package var name: String { spec.metadata.name }
         /// The machines to update, in their order.
-        public var outdated: [Machine] { machines.filter(\.needsUpdate) }
+        package var outdated: [Machine] { machines.filter(\.needsUpdate) }
         /// The highest cost of any machine.
-        public var cost: MachineCost { outdated.map(\.cost).max() ?? .nothing }
-        /// Whether there is nothing to do.
-        public var isEmpty: Bool {
+        package var cost: MachineCost { outdated.map(\.cost).max() ?? .nothing }
+        package var isEmpty: Bool {
             outdated.isEmpty && missing.isEmpty && surplus.isEmpty && spares.isEmpty && outdatedWarmed.isEmpty
         }
     }
 
     /// The groups in their order: control planes first.
-    public let groups: [Group]
+    package let groups: [Group]
     /// What became of an earlier rolling update that this one finishes; `nil` if there is none.
-    public let unfinished: String?
+    package let unfinished: String?
     /// The machines that rule it out.
     package let outdatedAgents: OutdatedAgents
     /// The rule for the machines that it deletes, and what that has found when the plan was made.
@@ -112,11 +107,10 @@ public struct RolloutPlan: Sendable {
         deletionGuard = rule
     }
 
-    /// Whether there is nothing to do.
-    public var isEmpty: Bool { unfinished == nil && groups.allSatisfy(\.isEmpty) }
+    package var isEmpty: Bool { unfinished == nil && groups.allSatisfy(\.isEmpty) }
 
     /// One line for each kind of thing that happens to a group, in the order of the groups.
-    public var steps: [String] { groups.flatMap { group in group.steps.map { "\(group.name): \($0)" } } }
+    package var steps: [String] { groups.flatMap { group in group.steps.map { "\(group.name): \($0)" } } }
 }
 
 extension RolloutPlan.Group {

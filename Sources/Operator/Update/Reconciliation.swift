@@ -2,19 +2,19 @@
 import CloudObjects
 import Clouds
 import ClusterAPI
-public import ClusterState
+package import ClusterState
 import StateStore
 
 /// An update followed by a rolling update, so that workers never run ahead of the control plane.
-public struct Reconciliation {
+package struct Reconciliation {
     /// The changes to the store and the cloud.
-    public let changes: UpdatePlan
+    package let changes: UpdatePlan
     /// What they cost the machines.
-    public let rollout: RolloutPlan
+    package let rollout: RolloutPlan
     package private(set) var options: RolloutOptions
 
     /// Plans, without changing anything; throws if the request expects another plan.
-    public init(_ request: UpdateRequest, options: RolloutOptions = RolloutOptions(), in world: any World) async throws
+    package init(_ request: UpdateRequest, options: RolloutOptions = RolloutOptions(), in world: any World) async throws
     {
         self.options = options
         self.options.isCloudOnly = request.options.isCloudOnly || options.isCloudOnly
@@ -44,13 +44,13 @@ public struct Reconciliation {
     }
 
     /// Whether the cluster and its machines already match the specs.
-    public var isEmpty: Bool { changes.isEmpty && rollout.isEmpty }
+    package var isEmpty: Bool { changes.isEmpty && rollout.isEmpty }
 
     /// Applies the changes, updates the machines, and waits until the cluster is valid.
     ///
     /// - Throws: ``CommandFailure`` as ``RollingUpdate/run(_:observer:)`` does, and if the cluster does not become valid.
     @discardableResult
-    public func apply(
+    package func apply(
         observer: any RolloutObserver,
         progress: @escaping @Sendable (String) -> Void
     ) async throws -> RollingUpdate.Outcome {

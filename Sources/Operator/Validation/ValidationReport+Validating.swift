@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-public import ClusterAPI
-public import ClusterState
+package import ClusterAPI
+package import ClusterState
 import Core
 import StateStore
 
@@ -11,7 +11,7 @@ extension ValidationReport {
     /// help, or the time is up, which counts only once machines no longer take turns; `note` is told what is being waited for. `checksWholeStore` downloads and verifies
     /// all generations and backups. The cluster has to be valid `count` times in a row, `interval` apart, and up to
     /// `maxUnreadyNodes` workers that are not ready are only a warning.
-    public static func validating(
+    package static func validating(
         _ cluster: ResolvedCluster,
         in repository: ClusterRepository,
         world: any World,

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-public import CloudObjects
-public import Clouds
+package import CloudObjects
+package import Clouds
 import ClusterAPI
 import Core
 import Processes
 import StateStore
-public import SystemPackage
+package import SystemPackage
 
 /// A cloud on this host: machines are systemd-nspawn containers, and volumes are loop devices.
 ///
@@ -15,9 +15,8 @@ public import SystemPackage
 ///
 /// - Shape: `<root>/<cluster>/network.json`, `machines/<name>/{machine.json,rootfs,console.log,run}`,
 ///   `volumes/<name>.{img,json}`.
-public struct LocalCloud: Cloud, ForegroundExecution {
-    /// `local`.
-    public let name = "local"
+package struct LocalCloud: Cloud, ForegroundExecution {
+    package let name = "local"
 
     /// The programs that launching a machine takes.
     var tools = ["systemd-nspawn", "setsid", "tar", "ip", "losetup"]
@@ -35,7 +34,7 @@ public struct LocalCloud: Cloud, ForegroundExecution {
     ///     `rootfs/<image>.tar` in a file repository on this host, or else one made from Debian's mirror.
     ///   - cache: Where it is unpacked or made once for all clusters; existing machines need it.
     ///   - clock: The clock for waiting until machines have started or stopped.
-    public init(
+    package init(
         root: FilePath = "/var/lib/kopslite/local",
         rootFileSystem: FilePath? = nil,
         cache: FilePath = "/var/cache/kopslite/machines",
@@ -48,7 +47,7 @@ public struct LocalCloud: Cloud, ForegroundExecution {
     }
 
     /// Looks at the existing resources of a cluster.
-    public func snapshot(of clusterName: String) async throws -> any CloudSnapshot {
+    package func snapshot(of clusterName: String) async throws -> any CloudSnapshot {
         let host = try host(of: clusterName).reader.remembering()
         let machines = try host.machines().map { record in
             var machine = CloudInventory.Machine(
@@ -77,7 +76,7 @@ public struct LocalCloud: Cloud, ForegroundExecution {
     /// Machines that are neither desired nor retained are deleted; volumes never are.
     ///
     /// - Throws: `Failure` `cloud-busy` if another process is changing the cluster, `plan-outdated`.
-    public func apply(
+    package func apply(
         _ desired: DesiredCloud,
         approved: [PlanEntry],
         progress: @Sendable (PlanEntry) -> Void
@@ -99,7 +98,7 @@ public struct LocalCloud: Cloud, ForegroundExecution {
     ///
     /// - Returns: The directory of each instance group's image.
     /// - Throws: `Failure` `base-missing`, `image-not-made`, `tool-missing`.
-    public func prepare(_ desired: DesiredCloud) async throws -> [String: String] {
+    package func prepare(_ desired: DesiredCloud) async throws -> [String: String] {
         let host = try host(of: desired.clusterName)
         var images: [String: String] = [:]
         for machine in desired.machines where images[machine.instanceGroup] == nil {
@@ -115,7 +114,7 @@ public struct LocalCloud: Cloud, ForegroundExecution {
     }
 
     /// Deletes the cluster's machines, volumes and network, including all data.
-    public func delete(_ clusterName: String, progress: @Sendable (PlanEntry) -> Void) async throws {
+    package func delete(_ clusterName: String, progress: @Sendable (PlanEntry) -> Void) async throws {
         let host = try host(of: clusterName)
         guard host.reader.hasFiles else { return try await ClusterTeardown(host: host).run(progress: progress) }
         try await LocalLock.hold(host.layout.cluster) { try await ClusterTeardown(host: host).run(progress: progress) }
@@ -230,7 +229,7 @@ extension LocalCloud: MachineControl {
     /// Shuts a machine down, by force after 30 s; a stopped machine is left alone.
     ///
     /// - Throws: `Failure` `no-such-machine`, `cloud-busy`.
-    public func stop(machine: String, of clusterName: String) async throws {
+    package func stop(machine: String, of clusterName: String) async throws {
         let host = try host(of: clusterName)
         let record = try host.reader.existing(machine)
         try await LocalLock.hold(host.layout.cluster) { try await host.stop(record) }
@@ -240,7 +239,7 @@ extension LocalCloud: MachineControl {
     /// alone.
     ///
     /// - Throws: `Failure` `no-such-machine`, `machine-not-started`, `cloud-busy`.
-    public func start(machine: String, of clusterName: String) async throws {
+    package func start(machine: String, of clusterName: String) async throws {
         let host = try host(of: clusterName)
         _ = try host.reader.existing(machine)
         try await LocalLock.hold(host.layout.cluster) {
@@ -260,7 +259,7 @@ extension LocalCloud: MachineControl {
     /// Deletes a machine but not its volumes; the next apply creates it again.
     ///
     /// - Throws: `Failure` `no-such-machine`, `cloud-busy`.
-    public func deleteMachine(_ machine: String, of clusterName: String) async throws {
+    package func deleteMachine(_ machine: String, of clusterName: String) async throws {
         let host = try host(of: clusterName)
         try LocalNames.check(machine: machine)
         guard host.layout.machine(machine).exists else {
@@ -278,7 +277,7 @@ extension LocalCloud: MachineControl {
     ///   - clusterName: The cluster's name.
     /// - Returns: The exit status and up to 64 MiB of each output stream.
     /// - Throws: `Failure` `no-such-machine`, `machine-not-running`.
-    public func execute(_ arguments: [String], in machine: String, of clusterName: String) async throws -> Execution {
+    package func execute(_ arguments: [String], in machine: String, of clusterName: String) async throws -> Execution {
         let result = try await command(running: arguments, in: machine, of: clusterName).result()
         return Execution(status: Int(result.code), standardOutput: result.output, standardError: result.errors)
     }
@@ -314,7 +313,7 @@ extension LocalCloud: MachineControl {
     }
 
     /// The console log of a machine since its creation; empty before the first start.
-    public func console(of machine: String, of clusterName: String) async throws -> [UInt8] {
+    package func console(of machine: String, of clusterName: String) async throws -> [UInt8] {
         let host = try host(of: clusterName).reader
         _ = try host.existing(machine)
         return try host.layout.console(machine).contents() ?? []

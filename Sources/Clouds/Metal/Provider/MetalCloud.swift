@@ -1,24 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
-public import CloudObjects
-public import Clouds
+package import CloudObjects
+package import Clouds
 import ClusterAPI
 import Core
-public import FoundationEssentials
-public import StateStore
+package import FoundationEssentials
+package import StateStore
 
 /// Machines that operators have enrolled; their list in the store takes the place of a cloud's API.
 ///
 /// Deleting a machine only takes it off the list: `nodeup reset` cleans up the machine itself.
-public struct MetalCloud: MachineControl, ForegroundExecution {
-    /// `metal`.
-    public let name = MetalProvider().name
+package struct MetalCloud: MachineControl, ForegroundExecution {
+    package let name = MetalProvider().name
 
     private let store: any StateStore
     private let shell: any RemoteShell
     private let now: Date
 
     /// Opens the machines in a store, which has to authenticate its objects.
-    public init(store: any StateStore, shell: any RemoteShell, now: Date) {
+    package init(store: any StateStore, shell: any RemoteShell, now: Date) {
         self.store = store
         self.shell = shell
         self.now = now
@@ -42,7 +41,7 @@ public struct MetalCloud: MachineControl, ForegroundExecution {
     }
 
     /// The enrolled machines, which count as running because only their reports can tell.
-    public func snapshot(of clusterName: String) async throws -> any CloudSnapshot {
+    package func snapshot(of clusterName: String) async throws -> any CloudSnapshot {
         let machines = try await list(of: clusterName).hosts().map { host in
             CloudInventory.Machine(
                 name: host.name,
@@ -57,7 +56,7 @@ public struct MetalCloud: MachineControl, ForegroundExecution {
     }
 
     /// Deletes the machines of groups that are gone, and expired tickets.
-    public func apply(
+    package func apply(
         _ desired: DesiredCloud,
         approved: [PlanEntry],
         progress: @Sendable (PlanEntry) -> Void
@@ -76,10 +75,10 @@ public struct MetalCloud: MachineControl, ForegroundExecution {
     }
 
     /// Does nothing, since the list goes with the rest of the cluster's state.
-    public func delete(_ clusterName: String, progress: @Sendable (PlanEntry) -> Void) {}
+    package func delete(_ clusterName: String, progress: @Sendable (PlanEntry) -> Void) {}
 
     /// Takes a machine off the list, and makes its join document and its token useless.
-    public func deleteMachine(_ machine: String, of clusterName: String) async throws {
+    package func deleteMachine(_ machine: String, of clusterName: String) async throws {
         let layout = ClusterLayout(clusterName: clusterName)
         for role in InstanceRole.allCases {
             try await store.remove(layout.joinTicket(of: machine, as: role), when: .always)
@@ -91,7 +90,7 @@ public struct MetalCloud: MachineControl, ForegroundExecution {
     }
 
     /// Runs a program over ssh.
-    public func execute(_ arguments: [String], in machine: String, of clusterName: String) async throws -> Execution {
+    package func execute(_ arguments: [String], in machine: String, of clusterName: String) async throws -> Execution {
         try await shell.execute(arguments, at: login(of: machine, in: clusterName), input: [])
     }
 
@@ -111,11 +110,9 @@ public struct MetalCloud: MachineControl, ForegroundExecution {
     }
 
     /// Throws, since nothing could start the machine again.
-    public func stop(machine: String, of clusterName: String) throws { throw unreachable("power switch", of: machine) }
-    /// Throws.
-    public func start(machine: String, of clusterName: String) throws { throw unreachable("power switch", of: machine) }
-    /// Throws.
-    public func console(of machine: String, of clusterName: String) throws -> [UInt8] {
+    package func stop(machine: String, of clusterName: String) throws { throw unreachable("power switch", of: machine) }
+    package func start(machine: String, of clusterName: String) throws { throw unreachable("power switch", of: machine) }
+    package func console(of machine: String, of clusterName: String) throws -> [UInt8] {
         throw unreachable("console", of: machine)
     }
 

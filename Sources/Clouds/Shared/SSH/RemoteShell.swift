@@ -1,27 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
-public import ClusterAPI
+package import ClusterAPI
 import Core
 import HostFiles
 import Subprocess
 import SystemPackage
 
 /// Runs programs as root on other machines.
-public protocol RemoteShell: Sendable {
+package protocol RemoteShell: Sendable {
     /// Runs a program to completion with some standard input; a non-zero exit status is a result, not an error.
     func execute(_ arguments: [String], at login: SSHLogin, input: [UInt8]) async throws -> Execution
 }
 
 /// The operator's own ssh(1), so that their keys, agent, jump hosts and known hosts apply.
-public struct OpenSSH: RemoteShell {
+package struct OpenSSH: RemoteShell {
     private let configuration: String?
 
     /// Uses a configuration file, or ssh's default for `nil`.
-    public init(configuration: String?) { self.configuration = configuration }
+    package init(configuration: String?) { self.configuration = configuration }
 
     /// Runs a program, through sudo unless the user is root.
     ///
     /// - Throws: `Failure` `ssh-failed`.
-    public func execute(_ arguments: [String], at login: SSHLogin, input: [UInt8]) async throws -> Execution {
+    package func execute(_ arguments: [String], at login: SSHLogin, input: [UInt8]) async throws -> Execution {
         let end = try await Trace.program(
             "ssh \(login.address) \(Secrets.hidden(inArguments: arguments))",
             { try await ssh(commandLine(arguments, at: login), input: input) },

@@ -1,22 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package import Core
-public import NodeAPI
+package import NodeAPI
 
 /// A change that a machine does not make by itself, because its running pods would not survive it.
-public enum DisruptiveChange: Sendable, Equatable {
+package enum DisruptiveChange: Sendable, Equatable {
     /// The node has to be drained first, for this reason.
     case drain(String)
     /// The machine has to be replaced, for this reason.
     case replacement(String)
 
     /// The failure code of a generation that waits for an operator because of such a change.
-    public static let code = "waits-for-operator"
+    package static let code = "waits-for-operator"
 
     /// Finds such a change between the old and the new configuration; `nil` if the machine can follow by itself.
     ///
     /// A new patch release only restarts kubelet, which containers survive, and kernel settings can be changed at any
     /// time.
-    public init?(from old: NodeConfig, to new: NodeConfig) {
+    package init?(from old: NodeConfig, to new: NodeConfig) {
         if let reason = Aspect.reason(for: .replace, from: old, to: new) {
             self = .replacement(reason)
         } else if let reason = Aspect.reason(for: .drain, from: old, to: new) {

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-public import Core
-public import NodeAPI
+package import Core
+package import NodeAPI
 
 /// A Kubernetes release, and everything that differs between minor versions: no other code compares versions.
 ///
 /// - Source: the release notes `CHANGELOG-1.20.md` to `CHANGELOG-1.37.md`, and the images that kubeadm lists for each
 ///   minor.
-public struct KubernetesRelease: Sendable, Equatable {
+package struct KubernetesRelease: Sendable, Equatable {
     /// The version, such as `1.20.2`.
-    public let version: KubernetesVersion
+    package let version: KubernetesVersion
     /// The minor version, such as 20.
-    public var minor: Int { version.minor }
+    package var minor: Int { version.minor }
     /// Whether kubelet waits a second before it asks for its pods: `WaitForAPIServerSyncPeriod` in its source.
     var idlesBeforePods: Bool { minor >= 21 }
 
@@ -46,7 +46,7 @@ public struct KubernetesRelease: Sendable, Equatable {
     ///
     /// - Throws: ``Failure`` with the code `kubernetes-version-invalid` if the text is no release or pre-release
     ///   of Kubernetes 1, or `kubernetes-version-unsupported` if the minor is not supported.
-    public init(_ text: String) throws {
+    package init(_ text: String) throws {
         guard let version = KubernetesVersion(text), version.major == 1 else {
             throw Failure(
                 .permanent,
@@ -71,17 +71,17 @@ public struct KubernetesRelease: Sendable, Equatable {
     // MARK: Images
 
     /// The registry of the project's images; k8s.gcr.io has been frozen since April 2023.
-    public var imageRegistry: String { minor < 25 ? "k8s.gcr.io" : "registry.k8s.io" }
+    package var imageRegistry: String { minor < 25 ? "k8s.gcr.io" : "registry.k8s.io" }
 
     /// The sandbox image, such as `k8s.gcr.io/pause:3.2`.
-    public var pauseImage: String { "\(imageRegistry)/pause:\(companion.pause)" }
+    package var pauseImage: String { "\(imageRegistry)/pause:\(companion.pause)" }
 
     /// The image for the cluster DNS, such as `registry.k8s.io/coredns/coredns:v1.9.3`; 1.20 has neither the folder nor
     /// the `v`.
-    public var coreDNSImage: String { "\(imageRegistry)/\(companion.coreDNS)" }
+    package var coreDNSImage: String { "\(imageRegistry)/\(companion.coreDNS)" }
 
     /// The registry's image for a component such as `kube-proxy`.
-    public func image(of component: String) -> String {
+    package func image(of component: String) -> String {
         switch component {
         case "pause": pauseImage
         case "kube-dns": coreDNSImage
@@ -92,33 +92,33 @@ public struct KubernetesRelease: Sendable, Equatable {
 
     /// The image reference inside a release's `<component>.tar`, which includes the architecture, such as
     /// `k8s.gcr.io/kube-proxy-amd64:v1.20.2`.
-    public func archiveImage(of component: String, architecture: String = "amd64") -> String {
+    package func archiveImage(of component: String, architecture: String = "amd64") -> String {
         "\(imageRegistry)/\(component)-\(architecture):v\(version)"
     }
 
     // MARK: kubelet
 
     /// Whether kubelet supports a runtime; dockershim was removed in 1.24.
-    public func supports(_ runtime: ContainerRuntime) -> Bool { runtime == .containerd || hasDockershim }
+    package func supports(_ runtime: ContainerRuntime) -> Bool { runtime == .containerd || hasDockershim }
 
     /// Whether kubelet contains dockershim, and thus has the flags `--network-plugin` and `--cni-*`.
-    public var hasDockershim: Bool { minor < KubernetesVersion.firstMinorWithoutDocker }
+    package var hasDockershim: Bool { minor < KubernetesVersion.firstMinorWithoutDocker }
 
     /// Whether kubelet needs `--container-runtime=remote`, which is the default from 1.24 and an unknown flag from
     /// 1.27.
-    public var needsRemoteRuntimeFlag: Bool { minor < 24 }
+    package var needsRemoteRuntimeFlag: Bool { minor < 24 }
 
     /// Whether KubeletConfiguration has `containerRuntimeEndpoint`, which is only a flag before 1.27.
-    public var configuresRuntimeEndpoint: Bool { minor >= 27 }
+    package var configuresRuntimeEndpoint: Bool { minor >= 27 }
 
     /// Whether kubelet has the flag `--pod-infra-container-image`, which was removed in 1.35.
-    public var hasPodInfraContainerImageFlag: Bool { minor < 35 }
+    package var hasPodInfraContainerImageFlag: Bool { minor < 35 }
 
     /// Whether KubeletConfiguration has `registerWithTaints`, which is only a flag before 1.23.
-    public var configuresTaints: Bool { minor >= 23 }
+    package var configuresTaints: Bool { minor >= 23 }
 
     /// Whether KubeletConfiguration has `failCgroupV1`, which is true by default from 1.35.
-    public var configuresFailCgroupV1: Bool { minor >= 31 }
+    package var configuresFailCgroupV1: Bool { minor >= 31 }
 
     /// Whether KubeletConfiguration has `seccompDefault` without a feature gate.
     var hasSeccompDefault: Bool { minor >= 25 }
@@ -168,15 +168,15 @@ public struct KubernetesRelease: Sendable, Equatable {
 
     /// Whether controller manager and scheduler have an insecure port, which `--port=0` closes; the flag is unknown
     /// from 1.24.
-    public var hasInsecureComponentPort: Bool { minor < 23 }
+    package var hasInsecureComponentPort: Bool { minor < 23 }
 
     /// The API version of PodDisruptionBudget; `policy/v1` was added in 1.21, and `policy/v1beta1` removed in 1.25.
-    public var disruptionBudgetAPI: String { minor < 21 ? "policy/v1beta1" : "policy/v1" }
+    package var disruptionBudgetAPI: String { minor < 21 ? "policy/v1beta1" : "policy/v1" }
 
     /// The labels for a node's role; `master` was removed in 1.24.
     ///
     /// - Source: kops `pkg/nodelabels`.
-    public func labels(of role: InstanceRole) -> [String] {
+    package func labels(of role: InstanceRole) -> [String] {
         switch role {
         case .node: ["node-role.kubernetes.io/node"]
         case .controlPlane where minor < 24:
@@ -186,13 +186,13 @@ public struct KubernetesRelease: Sendable, Equatable {
     }
 
     /// The labels and taints for the nodes of a group, given those that the group declares.
-    public func marks(of role: InstanceRole, labels: [String: String], taints: [String]) -> NodeAttributes {
+    package func marks(of role: InstanceRole, labels: [String: String], taints: [String]) -> NodeAttributes {
         let roles = Dictionary(uniqueKeysWithValues: self.labels(of: role).map { ($0, "") })
         return NodeAttributes(labels: labels.merging(roles) { declared, _ in declared }, taints: taints)
     }
 
     /// The keys of a control-plane node's taints with the effect NoSchedule; 1.24 has both, for the transition.
-    public var controlPlaneTaints: [String] {
+    package var controlPlaneTaints: [String] {
         switch minor {
         case ..<24: ["node-role.kubernetes.io/master"]
         case 24: ["node-role.kubernetes.io/control-plane", "node-role.kubernetes.io/master"]

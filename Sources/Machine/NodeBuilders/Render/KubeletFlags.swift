@@ -54,11 +54,11 @@ struct KubeletFlags: Sendable {
 ///
 /// - Source: `kubernetes.io/docs/reference/access-authn-authz/admission-controllers`, NodeRestriction; kubelet does not
 ///   start with any other label from Kubernetes' own domains.
-public struct KubeletLabels: Sendable, Equatable {
+package struct KubeletLabels: Sendable, Equatable {
     /// Labels that kubelet registers its node with.
-    public let own: [String: String]
+    package let own: [String: String]
     /// Labels that require more permissions, such as `node-role.kubernetes.io/node`.
-    public let withheld: [String: String]
+    package let withheld: [String: String]
 
     private static let allowed: Set<String> = [
         "beta.kubernetes.io/arch", "beta.kubernetes.io/instance-type", "beta.kubernetes.io/os",
@@ -68,8 +68,7 @@ public struct KubeletLabels: Sendable, Equatable {
         "topology.kubernetes.io/zone",
     ]
 
-    /// Splits the labels.
-    public init(_ labels: [String: String]) {
+    package init(_ labels: [String: String]) {
         own = labels.filter { Self.allows($0.key) }
         withheld = labels.filter { !Self.allows($0.key) }
     }

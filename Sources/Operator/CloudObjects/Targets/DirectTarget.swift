@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-public import Convergence
+package import Convergence
 import Core
 
 /// Plans and applies cloud objects by calling the cloud itself.
 ///
 /// The plan is computed from one snapshot, and only an object that was written to is read again. A replacement is a
 /// deletion followed by a creation, and changes every attribute that refers to the replaced object.
-public struct DirectTarget<Reader: Sendable, Writer: Sendable>: Sendable {
+package struct DirectTarget<Reader: Sendable, Writer: Sendable>: Sendable {
     /// An object of this cloud.
-    public typealias Object = any CloudObject<Reader, Writer>
+    package typealias Object = any CloudObject<Reader, Writer>
     private typealias Graph = TaskGraph<CloudView<Reader>, (cloud: Writer, view: CloudView<Reader>)>
     private typealias Planned = (task: Graph.Item, change: PlanEntry?)
 
@@ -16,7 +16,7 @@ public struct DirectTarget<Reader: Sendable, Writer: Sendable>: Sendable {
     private var planned: [TaskID: PlanEntry] = [:]
 
     /// The plan, sorted by resource; empty if everything is as declared.
-    public var changes: [PlanEntry] { graph.ids.compactMap { planned[$0] }.sorted() }
+    package var changes: [PlanEntry] { graph.ids.compactMap { planned[$0] }.sorted() }
 
     /// Plans without calling the cloud.
     ///
@@ -24,7 +24,7 @@ public struct DirectTarget<Reader: Sendable, Writer: Sendable>: Sendable {
     ///   - declared: The objects that should exist.
     ///   - found: The snapshot. Whatever is in it and not declared is deleted, so leave out what must be kept.
     /// - Throws: `Failure` if an object refuses its change, a reference is unknown, or there is no valid order.
-    public init(declared: [Object], found: [Object]) throws {
+    package init(declared: [Object], found: [Object]) throws {
         var existing: [ResourceReference: Object] = [:]
         var referrers: [ResourceReference: [ResourceReference]] = [:]
         for object in found {
@@ -60,7 +60,7 @@ public struct DirectTarget<Reader: Sendable, Writer: Sendable>: Sendable {
     /// Making fewer changes than were approved is fine. With `reportsWhenDone`, a change is reported once it has succeeded.
     ///
     /// - Throws: `Failure` `plan-outdated` if a change was not approved, or else the first failure in order.
-    public func apply(
+    package func apply(
         on writer: Writer,
         reader: Reader,
         approved: [PlanEntry],

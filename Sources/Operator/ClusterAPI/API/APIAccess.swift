@@ -3,20 +3,19 @@ import Core
 import NodeAPI
 
 /// How clients find the API server.
-public struct APIAccess: Sendable, Equatable {
+package struct APIAccess: Sendable, Equatable {
     /// At the addresses of the control plane's machines.
-    public var dns: EmptyObject?
+    package var dns: EmptyObject?
     /// Through a load balancer of AWS.
-    public var loadBalancer: LoadBalancerSpec?
+    package var loadBalancer: LoadBalancerSpec?
 
     /// Creates access through a load balancer, or else directly.
-    public init(loadBalancer: LoadBalancerSpec?) {
+    package init(loadBalancer: LoadBalancerSpec?) {
         self.loadBalancer = loadBalancer
         dns = loadBalancer == nil ? EmptyObject() : nil
     }
 
-    /// Creates direct access.
-    public init() { self.init(loadBalancer: nil) }
+    package init() { self.init(loadBalancer: nil) }
 }
 
 extension APIAccess: SpecObject {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-public import Core
+package import Core
 
 /// A declarable object.
-public enum APIObject: Sendable, Equatable {
+package enum APIObject: Sendable, Equatable {
     /// A cluster.
     case cluster(Cluster)
     /// A group of identical machines.
@@ -11,14 +11,14 @@ public enum APIObject: Sendable, Equatable {
     case sshCredential(SSHCredential)
 
     /// The accepted API versions; the first one is written.
-    public static let versions = ["kops.k8s.io/v1alpha2", "kops/v1alpha2"]
+    package static let versions = ["kops.k8s.io/v1alpha2", "kops/v1alpha2"]
 
     /// Decodes a document.
     ///
     /// Unsupported fields of kops' API are kept; ``ClusterCheck`` reports them.
     ///
     /// - Throws: ``SpecError`` with every problem.
-    public init(document: JSONValue) throws(SpecError) {
+    package init(document: JSONValue) throws(SpecError) {
         try self.init(tolerating: document)
         if let malformation { throw malformation }
     }
@@ -99,7 +99,7 @@ public enum APIObject: Sendable, Equatable {
     }
 
     /// The object as it is stored and shown, including `apiVersion` and `kind`.
-    public var document: JSONValue {
+    package var document: JSONValue {
         switch self {
         case .cluster(let object): object.encoded
         case .instanceGroup(let object): object.encoded
@@ -107,8 +107,7 @@ public enum APIObject: Sendable, Equatable {
         }
     }
 
-    /// The object's metadata.
-    public var metadata: ObjectMeta {
+    package var metadata: ObjectMeta {
         get {
             switch self {
             case .cluster(let object): object.metadata
@@ -132,13 +131,13 @@ public enum APIObject: Sendable, Equatable {
     }
 
     /// The cluster the object belongs to; `nil` if it does not name one.
-    public var clusterName: String? {
+    package var clusterName: String? {
         if case .cluster(let cluster) = self { return cluster.metadata.name }
         return metadata.cluster
     }
 
     /// The object's name in messages, such as `instancegroup/nodes`.
-    public var reference: String {
+    package var reference: String {
         switch self {
         case .cluster: "cluster/\(metadata.name)"
         case .instanceGroup: "instancegroup/\(metadata.name)"

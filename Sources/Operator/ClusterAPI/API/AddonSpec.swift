@@ -3,9 +3,9 @@ package import Core
 import NodeAPI
 
 /// A source of the operator's own add-ons.
-public struct AddonSpec: Sendable, Equatable {
+package struct AddonSpec: Sendable, Equatable {
     /// The URL of a channel (`kind: Addons`) or of a plain manifest; empty for a chart.
-    public var manifest = ""
+    package var manifest = ""
     /// A chart's name in `repository`, an `oci://` reference, or the path of a folder or an archive.
     package var chart: String?
     package var repository: String?
@@ -16,8 +16,7 @@ public struct AddonSpec: Sendable, Equatable {
     package var values: JSONValue?
     package var skipHooks: Bool?
 
-    /// Creates a source without any field set.
-    public init() {}
+    package init() {}
 
     /// As it is written.
     package var document: JSONValue { encoded }

@@ -1,16 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-public import Core
+package import Core
 
 /// A declared cluster; `kind: Cluster` in kops' API.
-public struct Cluster: Sendable, Equatable {
+package struct Cluster: Sendable, Equatable {
     /// The cluster's name, which is its DNS name, and its labels.
-    public var metadata: ObjectMeta
-    /// The declared specification.
-    public var spec: ClusterSpec { didSet { written = Written() } }
+    package var metadata: ObjectMeta
+    package var spec: ClusterSpec { didSet { written = Written() } }
     var written = Written()
 
-    /// Creates a cluster from its parts.
-    public init(metadata: ObjectMeta, spec: ClusterSpec) {
+    package init(metadata: ObjectMeta, spec: ClusterSpec) {
         self.metadata = metadata
         self.spec = spec
     }
@@ -18,15 +16,14 @@ public struct Cluster: Sendable, Equatable {
     /// Decodes a document, such as the one in the store.
     ///
     /// - Throws: ``SpecError`` with every problem.
-    public init(document: JSONValue) throws(SpecError) {
+    package init(document: JSONValue) throws(SpecError) {
         guard case .cluster(let cluster) = try APIObject(document: document) else {
             throw SpecError(subject: "document", problems: [SpecProblem(SpecPath("kind"), mustBe: "\(Self.kind)")])
         }
         self = cluster
     }
 
-    /// The object as it is stored and shown.
-    public var document: JSONValue { encoded }
+    package var document: JSONValue { encoded }
 }
 
 extension Cluster: TopLevelObject {

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-public import Core
+package import Core
 import NodeAPI
 
 /// An object without fields; only its presence matters.
-public struct EmptyObject: Sendable, Equatable {
-    /// Creates the object.
-    public init() {}
+package struct EmptyObject: Sendable, Equatable {
+    package init() {}
 }
 
 extension EmptyObject: SpecObject {
@@ -13,19 +12,18 @@ extension EmptyObject: SpecObject {
 }
 
 /// Where files are downloaded from.
-public struct AssetSource: Sendable, Equatable {
+package struct AssetSource: Sendable, Equatable {
     /// The URL of a tree with the layout of the official release server.
-    public var fileRepository: String?
+    package var fileRepository: String?
     /// Further trees with the same files, used when the first one fails or is slow.
-    public var mirrors: [String] = []
+    package var mirrors: [String] = []
     /// Whether machines refuse to download from any address that is not in the generation's lock file.
-    public var sealed: Bool?
+    package var sealed: Bool?
 
     /// The registry that has a copy of every image, and the one that passes requests on to the images' own.
     package var containerRegistry, containerProxy: String?
 
-    /// Creates a source of files.
-    public init(fileRepository: String? = nil) { self.fileRepository = fileRepository }
+    package init(fileRepository: String? = nil) { self.fileRepository = fileRepository }
 }
 
 extension AssetSource: SpecObject {
@@ -41,15 +39,14 @@ extension AssetSource: SpecObject {
 }
 
 /// How requests to the API are authorized.
-public struct Authorization: Sendable, Equatable {
+package struct Authorization: Sendable, Equatable {
     /// By RBAC.
-    public var rbac: EmptyObject? = EmptyObject()
+    package var rbac: EmptyObject? = EmptyObject()
 
     /// Whoever is authenticated may do anything.
     package var alwaysAllow: EmptyObject?
 
-    /// Creates authorization by RBAC.
-    public init() {}
+    package init() {}
 }
 
 extension Authorization: SpecObject {
@@ -60,9 +57,9 @@ extension Authorization: SpecObject {
 }
 
 /// The cluster's DNS server.
-public struct KubeDNSSpec: Sendable, Equatable {
+package struct KubeDNSSpec: Sendable, Equatable {
     /// The DNS domain of Services; the same as `clusterDNSDomain`.
-    public var domain: String?
+    package var domain: String?
     /// The program that serves names; `nil` for CoreDNS.
     package var provider: String?
     /// The requests and the limit of its container.
@@ -80,15 +77,13 @@ public struct KubeDNSSpec: Sendable, Equatable {
     package var podAnnotations: [String: String] = [:]
     /// The limits of kube-dns' cache.
     package var cacheMaxSize, cacheMaxConcurrent: Int?
-    /// The number of replicas.
-    public var replicas: Int?
+    package var replicas: Int?
     /// The address of its Service.
-    public var serverIP: IPv4Address?
+    package var serverIP: IPv4Address?
     /// The servers that resolve names outside the cluster.
-    public var upstreamNameservers: [String] = []
+    package var upstreamNameservers: [String] = []
 
-    /// Creates settings without any field set.
-    public init() {}
+    package init() {}
 }
 
 extension KubeDNSSpec: SpecObject {
@@ -115,11 +110,11 @@ extension KubeDNSSpec: SpecObject {
 }
 
 /// The network between pods.
-public struct NetworkingSpec: Sendable, Equatable {
+package struct NetworkingSpec: Sendable, Equatable {
     /// A bridge on each machine and routes between them; needs no add-on.
-    public var kubenet: EmptyObject? = EmptyObject()
+    package var kubenet: EmptyObject? = EmptyObject()
     /// A network that the operator installs in the running cluster.
-    public var cni: EmptyObject?
+    package var cni: EmptyObject?
     /// The networks of the catalogue, with their settings.
     package var addonSettings = CloudSettings()
 
@@ -128,11 +123,10 @@ public struct NetworkingSpec: Sendable, Equatable {
         (kubenet == nil ? [] : ["kubenet"]) + (cni == nil ? [] : ["cni"]) + addonSettings.values.keys.sorted()
     }
 
-    /// Creates a pod network of bridges and routes.
-    public init() {}
+    package init() {}
 
     /// Selects a pod network by its name in the specification; `nil` if it is not supported.
-    public init?(name: String) {
+    package init?(name: String) {
         switch name {
         case "kubenet": break
         case "cni": (kubenet, cni) = (nil, EmptyObject())
@@ -142,11 +136,11 @@ public struct NetworkingSpec: Sendable, Equatable {
     }
 
     /// The remedy for other pod networks.
-    public static let remedy =
+    package static let remedy =
         "supported: kubenet, \(Schema.podNetworks.joined(separator: ", ")), or cni to install a pod network yourself"
 
     /// The names of all pod networks in kops' API, supported or not.
-    public static let names: Set<String> = Set((Schema.kops.types["networking"] ?? [:]).keys)
+    package static let names: Set<String> = Set((Schema.kops.types["networking"] ?? [:]).keys)
 }
 
 extension NetworkingSpec: SpecObject {

@@ -1,105 +1,75 @@
 // SPDX-License-Identifier: Apache-2.0
-public import Core
+package import Core
 import NodeAPI
 
 /// The declared specification of a cluster.
 ///
 /// - Source: kops v1alpha2, limited to the fields supported here; ``Cluster/completed(with:)`` adds the defaults.
-public struct ClusterSpec: Sendable, Equatable {
+package struct ClusterSpec: Sendable, Equatable {
     /// Additional names and addresses in the API server's certificate.
-    public var additionalSans: [String] = []
-    /// The channels and manifests of the operator's own add-ons.
-    public var addons: [AddonSpec] = []
+    package var additionalSans: [String] = []
+    package var addons: [AddonSpec] = []
     /// What the operator changes about any add-ons.
     package var addonOverrides: [AddonOverride] = []
     /// The fields that switch on add-ons of the catalogue.
     package var addonSettings = CloudSettings()
-    /// How clients find the API server.
-    public var api: APIAccess?
-    /// Where files are downloaded from.
-    public var assets: AssetSource?
-    /// How requests to the API are authorized.
-    public var authorization: Authorization?
+    package var api: APIAccess?
+    package var assets: AssetSource?
+    package var authorization: Authorization?
     /// The fields that depend on the cloud.
     package var cloudSettings = CloudSettings()
     /// The program that sets up kubelet and the control plane; `nil` means nodeup.
-    public var bootstrapper: Bootstrapper?
+    package var bootstrapper: Bootstrapper?
     /// What recommends releases to an upgrade: `stable`, `none`, or the name, URL or path of a channel file.
-    public var channel = "stable"
-    /// Labels for all of the cluster's cloud resources.
-    public var cloudLabels: [String: String] = [:]
+    package var channel = "stable"
+    package var cloudLabels: [String: String] = [:]
     /// The cloud's name, such as `local`.
-    public var cloudProvider: String = ""
-    /// The DNS domain of Services.
-    public var clusterDNSDomain: String?
+    package var cloudProvider: String = ""
+    package var clusterDNSDomain: String?
     /// The cluster's URL in the state store, as kops writes it.
-    public var configBase: String?
-    /// The container runtime.
-    public var containerRuntime: RuntimeName?
-    /// The configuration of containerd.
-    public var containerd: ContainerdSpec?
+    package var configBase: String?
+    package var containerRuntime: RuntimeName?
+    package var containerd: ContainerdSpec?
     /// Kubelet flags for the control plane only, which override `kubelet`; kops calls them `masterKubelet`.
-    public var controlPlaneKubelet: [String: FlagValue] = [:]
+    package var controlPlaneKubelet: [String: FlagValue] = [:]
     /// The name or ID of the hosted zone of Route 53 that gets the names of the load balancers.
-    public var dnsZone: String?
+    package var dnsZone: String?
     /// The HTTP proxy through which machines reach everything outside of the cluster.
-    public var egressProxy: EgressProxySpec?
-    /// Whether Kubernetes Secrets are encrypted in etcd.
-    public var encryptionConfig: Bool?
+    package var egressProxy: EgressProxySpec?
+    package var encryptionConfig: Bool?
     /// The etcd clusters: `main`, and `events` if events are stored separately.
-    public var etcdClusters: [EtcdClusterSpec] = []
+    package var etcdClusters: [EtcdClusterSpec] = []
     /// The URL of the keysets, as kops writes it.
-    public var keyStore: String?
-    /// API server flags.
-    public var kubeAPIServer: [String: FlagValue] = [:]
-    /// Controller manager flags.
-    public var kubeControllerManager: [String: FlagValue] = [:]
-    /// The cluster's DNS server.
-    public var kubeDNS: KubeDNSSpec?
-    /// kube-proxy flags.
-    public var kubeProxy: [String: FlagValue] = [:]
-    /// Scheduler flags.
-    public var kubeScheduler: [String: FlagValue] = [:]
-    /// Kubelet flags on every machine.
-    public var kubelet: [String: FlagValue] = [:]
-    /// The networks from which the API server is reachable.
-    public var kubernetesApiAccess: [String] = []
-    /// The Kubernetes release.
-    public var kubernetesVersion: KubernetesVersion = .standard
-    /// The API server's name inside the cluster.
-    public var masterInternalName: String?
-    /// The API server's public name.
-    public var masterPublicName: String?
-    /// The machines' network.
-    public var networkCIDR: IPv4CIDR?
+    package var keyStore: String?
+    package var kubeAPIServer: [String: FlagValue] = [:]
+    package var kubeControllerManager: [String: FlagValue] = [:]
+    package var kubeDNS: KubeDNSSpec?
+    package var kubeProxy: [String: FlagValue] = [:]
+    package var kubeScheduler: [String: FlagValue] = [:]
+    package var kubelet: [String: FlagValue] = [:]
+    package var kubernetesApiAccess: [String] = []
+    package var kubernetesVersion: KubernetesVersion = .standard
+    package var masterInternalName: String?
+    package var masterPublicName: String?
+    package var networkCIDR: IPv4CIDR?
     /// The ID of an existing VPC, which is never changed.
-    public var networkID: String?
-    /// The network between pods.
-    public var networking: NetworkingSpec?
+    package var networkID: String?
+    package var networking: NetworkingSpec?
     /// The networks from which the workers' node ports are reachable.
-    public var nodePortAccess: [String] = []
-    /// The network that contains those of pods and Services.
-    public var nonMasqueradeCIDR: IPv4CIDR?
-    /// Operating system packages for every machine.
-    public var packages: [String] = []
-    /// The pods' network.
-    public var podCIDR: IPv4CIDR?
-    /// How many machines of each group are updated at a time.
-    public var rollingUpdate: RollingUpdateSpec?
+    package var nodePortAccess: [String] = []
+    package var nonMasqueradeCIDR: IPv4CIDR?
+    package var packages: [String] = []
+    package var podCIDR: IPv4CIDR?
+    package var rollingUpdate: RollingUpdateSpec?
     /// The URL of the secrets, as kops writes it.
-    public var secretStore: String?
-    /// The Services' network.
-    public var serviceClusterIPRange: IPv4CIDR?
-    /// The networks from which machines are reachable by SSH.
-    public var sshAccess: [String] = []
-    /// Files for machines, optionally by role.
-    public var fileAssets: [FileAssetSpec] = []
-    /// The subnets for machines.
-    public var subnets: [SubnetSpec] = []
+    package var secretStore: String?
+    package var serviceClusterIPRange: IPv4CIDR?
+    package var sshAccess: [String] = []
+    package var fileAssets: [FileAssetSpec] = []
+    package var subnets: [SubnetSpec] = []
     /// Kernel parameters, each as `key=value`.
-    public var sysctlParameters: [SysctlSetting] = []
-    /// What is reachable from outside the cluster.
-    public var topology: TopologySpec?
+    package var sysctlParameters: [SysctlSetting] = []
+    package var topology: TopologySpec?
 
     /// The operator's own units.
     package var hooks: [HookSpec] = []
@@ -116,8 +86,7 @@ public struct ClusterSpec: Sendable, Equatable {
     package var drain: DrainSpec?
     package var nodeLoadBalancer: NodeLoadBalancerSpec?
 
-    /// Creates a specification without any field set.
-    public init() {}
+    package init() {}
 }
 
 extension ClusterSpec: SpecObject {

@@ -2,25 +2,22 @@
 import NodeAPI
 
 /// The HTTP proxy through which machines reach everything outside of the cluster.
-public struct EgressProxySpec: Sendable, Equatable {
+package struct EgressProxySpec: Sendable, Equatable {
     /// Where a proxy listens.
-    public struct Server: Sendable, Equatable {
-        /// Its DNS name or IPv4 address.
-        public var host: String?
+    package struct Server: Sendable, Equatable {
+        package var host: String?
         /// Its TCP port; `nil` means 80.
-        public var port: Int?
+        package var port: Int?
 
-        /// Creates a server without any field set.
-        public init() {}
+        package init() {}
     }
 
     /// The proxy for both http and https.
-    public var httpProxy: Server?
+    package var httpProxy: Server?
     /// Domains, addresses and networks that are reached directly besides the cluster's own, separated by commas.
-    public var excludes: String?
+    package var excludes: String?
 
-    /// Creates a specification without any field set.
-    public init() {}
+    package init() {}
 
     /// The excludes in the spelling that all programs understand.
     var excludedHosts: [String] {

@@ -3,27 +3,24 @@ import Core
 import NodeAPI
 
 /// A declared etcd cluster.
-public struct EtcdClusterSpec: Sendable, Equatable {
+package struct EtcdClusterSpec: Sendable, Equatable {
     /// `main` or `events`; without `events`, `main` stores events too.
-    public var name: String = ""
+    package var name: String = ""
     /// The etcd release without a leading `v`.
-    public var version: String?
+    package var version: String?
     /// The members: 1, 3 or 5, each on its own machine.
-    public var etcdMembers: [EtcdMemberSpec] = []
-    /// The backup settings.
-    public var backups: EtcdBackupSpec?
+    package var etcdMembers: [EtcdMemberSpec] = []
+    package var backups: EtcdBackupSpec?
     /// The CPU time that each member gets when others compete for it, such as `200m`.
-    public var cpuRequest: String?
+    package var cpuRequest: String?
     /// The schedule of backups.
-    public var manager: EtcdManagerSpec?
+    package var manager: EtcdManagerSpec?
     /// The memory that the kernel reclaims from each member last, such as `100Mi`.
-    public var memoryRequest: String?
+    package var memoryRequest: String?
 
-    /// Creates an etcd cluster without any field set.
-    public init() {}
+    package init() {}
 
-    /// Creates an etcd cluster from its parts.
-    public init(name: String, version: String? = nil, members: [EtcdMemberSpec]) {
+    package init(name: String, version: String? = nil, members: [EtcdMemberSpec]) {
         self.name = name
         self.version = version
         self.etcdMembers = members
@@ -47,18 +44,17 @@ extension EtcdClusterSpec: SpecObject {
 }
 
 /// The backup settings of an etcd cluster; backups cannot be disabled.
-public struct EtcdBackupSpec: Sendable, Equatable {
+package struct EtcdBackupSpec: Sendable, Equatable {
     /// The location of the backups, which is always in the state store.
-    public var backupStore: String?
+    package var backupStore: String?
     /// Whether backups are sealed to the operators and to control-plane machines, which test and restore them.
     ///
     /// Read access to the state store is then not enough to read a backup. The default is `true`.
     ///
     /// - Differs: kops has no such field.
-    public var encrypted: Bool?
+    package var encrypted: Bool?
 
-    /// Creates settings without any field set.
-    public init() {}
+    package init() {}
 }
 
 extension EtcdBackupSpec: SpecObject {
@@ -70,21 +66,19 @@ extension EtcdBackupSpec: SpecObject {
 }
 
 /// A member of an etcd cluster, with a volume that outlives its machine.
-public struct EtcdMemberSpec: Sendable, Equatable {
+package struct EtcdMemberSpec: Sendable, Equatable {
     /// The member's name, unique in the etcd cluster, such as `a`.
-    public var name: String = ""
+    package var name: String = ""
     /// The control-plane instance group whose machine runs it.
-    public var instanceGroup: String = ""
+    package var instanceGroup: String = ""
     /// The volume's size in GiB.
-    public var volumeSize: Int?
+    package var volumeSize: Int?
     /// The fields that depend on the cloud.
     package var cloudSettings = CloudSettings()
 
-    /// Creates a member without any field set.
-    public init() {}
+    package init() {}
 
-    /// Creates a member from its parts.
-    public init(name: String, instanceGroup: String, volumeSize: Int? = nil) {
+    package init(name: String, instanceGroup: String, volumeSize: Int? = nil) {
         self.name = name
         self.instanceGroup = instanceGroup
         self.volumeSize = volumeSize

@@ -2,18 +2,17 @@
 import NodeAPI
 
 /// When an etcd cluster is backed up, how long its backups are kept, and where it serves metrics.
-public struct EtcdManagerSpec: Sendable, Equatable {
+package struct EtcdManagerSpec: Sendable, Equatable {
     /// The time between backups, such as `15m`.
-    public var backupInterval: String?
+    package var backupInterval: String?
     /// The number of days of which a backup is kept.
-    public var backupRetentionDays: Int?
+    package var backupRetentionDays: Int?
     /// The URLs at which each member serves its metrics and its health.
     package var listenMetricsURLs: [String] = []
     /// The settings of kops' etcd-manager itself; only some of its variables have an effect.
     var container = CloudSettings()
 
-    /// Creates settings without any field set.
-    public init() {}
+    package init() {}
 }
 
 extension EtcdManagerSpec: SpecObject {

@@ -2,20 +2,19 @@
 import NodeAPI
 
 /// One of the 256 subnets of a VPC's IPv6 network, which is not known before Amazon has chosen it.
-public struct IPv6Slice: Sendable, Equatable, CustomStringConvertible {
+package struct IPv6Slice: Sendable, Equatable, CustomStringConvertible {
     private static let prefix = "/64#"
 
     /// Which of them it is.
-    public let number: UInt8
+    package let number: UInt8
 
     /// As in kops, such as `/64#1a`; the number is hexadecimal.
-    public var description: String { Self.prefix + String(number, radix: 16) }
+    package var description: String { Self.prefix + String(number, radix: 16) }
 
-    /// Creates the slice with a number.
-    public init(number: UInt8) { self.number = number }
+    package init(number: UInt8) { self.number = number }
 
     /// Parses a ``description``.
-    public init?(_ text: String) {
+    package init?(_ text: String) {
         let digits = text.dropFirst(Self.prefix.count)
         guard text.hasPrefix(Self.prefix), digits.allSatisfy(\.isHexDigit), let number = UInt8(digits, radix: 16) else {
             return nil

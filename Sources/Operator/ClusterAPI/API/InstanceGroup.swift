@@ -1,44 +1,40 @@
 // SPDX-License-Identifier: Apache-2.0
-public import Core
+package import Core
 import NodeAPI
 
 /// A declared group of identical machines; `kind: InstanceGroup` in kops' API.
-public struct InstanceGroup: Sendable, Equatable {
+package struct InstanceGroup: Sendable, Equatable {
     /// The group's name, and the label with its cluster.
-    public var metadata: ObjectMeta
-    /// The declared specification.
-    public var spec: InstanceGroupSpec { didSet { written = Written() } }
+    package var metadata: ObjectMeta
+    package var spec: InstanceGroupSpec { didSet { written = Written() } }
     var written = Written()
 
-    /// Creates a group from its parts.
-    public init(metadata: ObjectMeta, spec: InstanceGroupSpec) {
+    package init(metadata: ObjectMeta, spec: InstanceGroupSpec) {
         self.metadata = metadata
         self.spec = spec
     }
 
-    /// Creates a group in a cluster.
-    public init(name: String, cluster: String, spec: InstanceGroupSpec) {
+    package init(name: String, cluster: String, spec: InstanceGroupSpec) {
         self.init(metadata: ObjectMeta(name: name, labels: [ObjectMeta.clusterLabel: cluster]), spec: spec)
     }
 
     /// Decodes a document, such as the one in the store.
     ///
     /// - Throws: ``SpecError`` with every problem.
-    public init(document: JSONValue) throws(SpecError) {
+    package init(document: JSONValue) throws(SpecError) {
         guard case .instanceGroup(let group) = try APIObject(document: document) else {
             throw SpecError(subject: "document", problems: [SpecProblem(SpecPath("kind"), mustBe: "\(Self.kind)")])
         }
         self = group
     }
 
-    /// The object as it is stored and shown.
-    public var document: JSONValue { encoded }
+    package var document: JSONValue { encoded }
 
     /// The machine type, as the cloud calls it; empty if none is declared.
-    public var machineType: String { document["spec"]?["machineType"]?.scalarText ?? "" }
+    package var machineType: String { document["spec"]?["machineType"]?.scalarText ?? "" }
 
     /// The role, including those that are not supported here.
-    public var roleName: String {
+    package var roleName: String {
         let text = document["spec"]?["role"]?.scalarText ?? ""
         return SpecRole(text)?.description ?? text
     }
@@ -51,47 +47,43 @@ extension InstanceGroup: TopLevelObject {
 }
 
 /// The declared specification of an instance group.
-public struct InstanceGroupSpec: Sendable, Equatable {
+package struct InstanceGroupSpec: Sendable, Equatable {
     /// What cloud-init also does on the machines that are launched from now on.
-    public var additionalUserData: [UserDataPart] = []
+    package var additionalUserData: [UserDataPart] = []
     /// The fields that depend on the cloud.
     package var cloudSettings = CloudSettings()
-    /// Labels for the machines in the cloud.
-    public var cloudLabels: [String: String] = [:]
+    package var cloudLabels: [String: String] = [:]
     /// Whether the script that starts nodeup is compressed, which leaves more room for `additionalUserData`.
-    public var compressUserData: Bool?
+    package var compressUserData: Bool?
     /// The configuration of containerd, which overrides the cluster's.
-    public var containerd: ContainerdSpec?
-    /// Files for the group's machines, in addition to the cluster's.
-    public var fileAssets: [FileAssetSpec] = []
+    package var containerd: ContainerdSpec?
+    package var fileAssets: [FileAssetSpec] = []
     /// The operating system of the machines that are launched from now on; `nil` for the cloud's default.
-    public var image: String?
+    package var image: String?
     /// Kubelet flags, which override the cluster's.
-    public var kubelet: [String: FlagValue] = [:]
+    package var kubelet: [String: FlagValue] = [:]
     /// The machine type, such as `t3.medium`.
-    public var machineType: String?
-    /// The maximum number of machines.
-    public var maxSize: Int?
+    package var machineType: String?
+    package var maxSize: Int?
     /// The minimum number of machines; the local cloud runs exactly this many.
-    public var minSize: Int?
+    package var minSize: Int?
     /// Labels with which kubelet registers the node.
-    public var nodeLabels: [String: String] = [:]
+    package var nodeLabels: [String: String] = [:]
     /// Operating system packages, in addition to the cluster's.
-    public var packages: [String] = []
-    /// The machines' role.
-    public var role: SpecRole = SpecRole(.node)
+    package var packages: [String] = []
+    package var role: SpecRole = SpecRole(.node)
     /// How many machines are updated at a time, which overrides the cluster's setting.
-    public var rollingUpdate: RollingUpdateSpec?
+    package var rollingUpdate: RollingUpdateSpec?
     /// The size of each machine's own disk, in GiB.
-    public var rootVolumeSize: Int?
+    package var rootVolumeSize: Int?
     /// The subnets over which machines are distributed in turn; empty for all.
-    public var subnets: [String] = []
+    package var subnets: [String] = []
     /// Kernel parameters, each as `key=value`, which override the cluster's.
-    public var sysctlParameters: [SysctlSetting] = []
+    package var sysctlParameters: [SysctlSetting] = []
     /// Taints with which kubelet registers the node, each as `key=value:Effect`.
-    public var taints: [String] = []
+    package var taints: [String] = []
     /// The zones of the machines, if subnets span a region; otherwise the zones whose subnets are used, instead of `subnets`.
-    public var zones: [String] = []
+    package var zones: [String] = []
 
     /// The operator's own units and tasks, in addition to the cluster's, which they replace by name.
     package var hooks: [HookSpec] = []
@@ -101,11 +93,10 @@ public struct InstanceGroupSpec: Sendable, Equatable {
     /// `nil` if dead workers stay.
     package var repair: RepairSpec?
 
-    /// Creates a specification without any field set.
-    public init() {}
+    package init() {}
 
     /// Creates the specification of a group with a fixed size.
-    public init(role: InstanceRole, size: Int, subnets: [String]) {
+    package init(role: InstanceRole, size: Int, subnets: [String]) {
         self.role = SpecRole(role)
         self.minSize = size
         self.maxSize = size

@@ -3,9 +3,9 @@ import Core
 import NodeAPI
 
 /// A network load balancer.
-public struct LoadBalancerSpec: Sendable, Equatable {
+package struct LoadBalancerSpec: Sendable, Equatable {
     /// From where a load balancer can be reached.
-    public enum Scope: String, Sendable, CaseIterable {
+    package enum Scope: String, Sendable, CaseIterable {
         /// The internet.
         case `public` = "Public"
         /// The VPC, and what is connected to it.
@@ -13,52 +13,49 @@ public struct LoadBalancerSpec: Sendable, Equatable {
     }
 
     /// Where the TLS connections of a load balancer are logged.
-    public struct AccessLog: Sendable, Equatable {
-        /// The name of an existing bucket.
-        public var bucket = ""
+    package struct AccessLog: Sendable, Equatable {
+        package var bucket = ""
         /// The folder in it; `nil` for its root.
-        public var bucketPrefix: String?
+        package var bucketPrefix: String?
 
         /// Creates a log without a bucket.
-        public init() {}
+        package init() {}
     }
 
     /// A subnet of a load balancer, and its address there.
-    public struct Subnet: Sendable, Equatable {
+    package struct Subnet: Sendable, Equatable {
         /// The name of one of the cluster's subnets.
-        public var name = ""
+        package var name = ""
         /// The ID of an existing Elastic IP address, for a public load balancer.
-        public var allocationID: String?
+        package var allocationID: String?
         /// An address in the subnet, for an internal load balancer.
-        public var privateIPv4Address: String?
+        package var privateIPv4Address: String?
 
-        /// Creates a choice without any field set.
-        public init() {}
+        package init() {}
     }
 
     /// Its log; only for the API.
-    public var accessLog: AccessLog?
+    package var accessLog: AccessLog?
     /// Whether its address in one zone also leads to the machines in others; only for the API.
-    public var crossZoneLoadBalancing: Bool?
+    package var crossZoneLoadBalancing: Bool?
     /// The ARN of a certificate with which it terminates TLS; only for the API.
-    public var sslCertificate: String?
+    package var sslCertificate: String?
     /// The security policy for ``sslCertificate``; `nil` for the default of AWS.
-    public var sslPolicy: String?
+    package var sslPolicy: String?
     /// Its subnets, or else one in each zone of its machines; only for the API.
-    public var subnets: [Subnet] = []
+    package var subnets: [Subnet] = []
     /// The IDs of existing security groups that admit further clients.
-    public var additionalSecurityGroups: [String] = []
+    package var additionalSecurityGroups: [String] = []
     /// The ID of an existing security group that it has instead of its own; only for the API.
-    public var securityGroupOverride: String?
+    package var securityGroupOverride: String?
     /// From where it can be reached; `nil` for the internet.
-    public var type: Scope?
+    package var type: Scope?
 
     package var scope: Scope { type ?? .public }
     /// The port that passes TLS through, and with it client certificates, if the usual one terminates it.
     package var passthroughPort: Int? { sslCertificate == nil ? nil : 8443 }
 
-    /// Creates a load balancer without any field set.
-    public init() {}
+    package init() {}
 }
 
 extension LoadBalancerSpec.Scope: SpecChoice {}

@@ -2,31 +2,30 @@
 import NodeAPI
 
 /// The metadata of an object.
-public struct ObjectMeta: Sendable, Equatable {
+package struct ObjectMeta: Sendable, Equatable {
     /// The object's name; a cluster's is its DNS name.
-    public var name: String = ""
+    package var name: String = ""
     /// Labels; an instance group refers to its cluster by ``clusterLabel``.
-    public var labels: [String: String] = [:]
+    package var labels: [String: String] = [:]
     /// Annotations, which are kept but have no effect.
-    public var annotations: [String: String] = [:]
+    package var annotations: [String: String] = [:]
     /// When kops created the object; kept unchanged.
-    public var creationTimestamp: String?
+    package var creationTimestamp: String?
     /// kops' count of the object's changes; kept unchanged.
-    public var generation: Int?
+    package var generation: Int?
     /// The state of the object that a file was made from, and that alone it may replace; it is never stored.
-    public var resourceVersion: String?
+    package var resourceVersion: String?
 
     /// The label with the name of the object's cluster.
-    public static let clusterLabel = "kops.k8s.io/cluster"
+    package static let clusterLabel = "kops.k8s.io/cluster"
 
     /// Creates metadata with a name and labels.
-    public init(name: String = "", labels: [String: String] = [:]) {
+    package init(name: String = "", labels: [String: String] = [:]) {
         self.name = name
         self.labels = labels
     }
 
-    /// The name of the object's cluster.
-    public var cluster: String? { labels[Self.clusterLabel] }
+    package var cluster: String? { labels[Self.clusterLabel] }
 }
 
 extension ObjectMeta: SpecObject {

@@ -5,16 +5,15 @@ import NodeAPI
 /// How many machines of an instance group are updated at the same time.
 ///
 /// - Source: kops v1alpha2, `rollingUpdate`.
-public struct RollingUpdateSpec: Sendable, Equatable {
+package struct RollingUpdateSpec: Sendable, Equatable {
     /// How many extra machines may run while others are drained; a percentage is rounded up.
-    public var maxSurge: MachineCount?
+    package var maxSurge: MachineCount?
     /// How many of the group's machines may be out of service; a percentage is rounded down.
-    public var maxUnavailable: MachineCount?
+    package var maxUnavailable: MachineCount?
     /// Whether rolling updates may drain and replace the machines; `nil` for yes.
     package var drainAndTerminate: Bool?
 
-    /// Creates a specification without any field set.
-    public init() {}
+    package init() {}
 
     /// The problems of a cluster's settings, or of a group's together with those that it inherits.
     func problems(of group: InstanceGroupSpec? = nil, inheriting cluster: RollingUpdateSpec? = nil) -> [SpecProblem] {

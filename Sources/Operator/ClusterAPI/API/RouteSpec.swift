@@ -2,14 +2,13 @@
 import NodeAPI
 
 /// A route from a subnet to a network outside of the VPC.
-public struct RouteSpec: Sendable, Hashable {
+package struct RouteSpec: Sendable, Hashable {
     /// The IPv4 or IPv6 network that it leads to.
-    public var cidr: String = ""
+    package var cidr: String = ""
     /// The ID of the gateway, peering connection or instance on the way there.
-    public var target: String = ""
+    package var target: String = ""
 
-    /// Creates a route without any field set.
-    public init() {}
+    package init() {}
 }
 
 extension RouteSpec: SpecObject {

@@ -1,30 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
-public import Core
+package import Core
 import FoundationEssentials
 import NodeAPI
 
 /// A public key for SSH logins; `kind: SSHCredential` in kops' API.
-public struct SSHCredential: Sendable, Equatable {
+package struct SSHCredential: Sendable, Equatable {
     /// The key's name, and the label with its cluster.
-    public var metadata: ObjectMeta
-    /// The declared specification.
-    public var spec: SSHCredentialSpec { didSet { written = Written() } }
+    package var metadata: ObjectMeta
+    package var spec: SSHCredentialSpec { didSet { written = Written() } }
     var written = Written()
 
-    /// Creates a credential from its parts.
-    public init(metadata: ObjectMeta, spec: SSHCredentialSpec) {
+    package init(metadata: ObjectMeta, spec: SSHCredentialSpec) {
         self.metadata = metadata
         self.spec = spec
     }
 
     /// Creates the credential of a cluster, with the name that kops gives it.
-    public init(publicKey: String, cluster: String) {
+    package init(publicKey: String, cluster: String) {
         self.init(metadata: ObjectMeta(name: "admin", labels: [ObjectMeta.clusterLabel: cluster]), spec: .init())
         spec.publicKey = publicKey
     }
 
-    /// The object as it is stored and shown.
-    public var document: JSONValue { encoded }
+    package var document: JSONValue { encoded }
 
     /// The key's line, without its line break.
     package var line: String {
@@ -49,12 +46,11 @@ extension SSHCredential: TopLevelObject {
 }
 
 /// The declared specification of a public key.
-public struct SSHCredentialSpec: Sendable, Equatable {
+package struct SSHCredentialSpec: Sendable, Equatable {
     /// A line in the format of `authorized_keys`, sshd(8).
-    public var publicKey: String = ""
+    package var publicKey: String = ""
 
-    /// Creates a specification without any field set.
-    public init() {}
+    package init() {}
 }
 
 extension SSHCredentialSpec: SpecObject {

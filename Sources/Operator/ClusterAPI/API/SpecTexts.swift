@@ -3,24 +3,22 @@ package import Core
 import NodeAPI
 
 /// A role, as written in kops' API.
-public struct SpecRole: Sendable, Equatable, CustomStringConvertible {
-    /// The role.
-    public var role: InstanceRole
+package struct SpecRole: Sendable, Equatable, CustomStringConvertible {
+    package var role: InstanceRole
     /// Whether the machines only pass on SSH; they are no nodes, whatever ``role`` says.
-    public private(set) var isBastion = false
+    package private(set) var isBastion = false
 
     /// The role of machines that only pass on SSH.
-    public static var bastion: Self {
+    package static var bastion: Self {
         var role = Self(.node)
         role.isBastion = true
         return role
     }
 
-    /// Creates the written form of a role.
-    public init(_ role: InstanceRole) { self.role = role }
+    package init(_ role: InstanceRole) { self.role = role }
 
     /// Parses `ControlPlane`, `Master`, `Node` or `Bastion`; `nil` for anything else.
-    public init?(_ text: String) {
+    package init?(_ text: String) {
         switch text {
         case "ControlPlane", "Master": role = .controlPlane
         case "Node": role = .node
@@ -30,7 +28,7 @@ public struct SpecRole: Sendable, Equatable, CustomStringConvertible {
     }
 
     /// `ControlPlane`, `Node` or `Bastion`.
-    public var description: String { isBastion ? "Bastion" : role == .controlPlane ? "ControlPlane" : "Node" }
+    package var description: String { isBastion ? "Bastion" : role == .controlPlane ? "ControlPlane" : "Node" }
 }
 
 extension SpecRole: SpecText {
@@ -49,21 +47,19 @@ extension SpecRole: SpecText {
 }
 
 /// A container runtime, as written in kops' API.
-public struct RuntimeName: Sendable, Equatable, CustomStringConvertible {
-    /// The runtime.
-    public var runtime: ContainerRuntime
+package struct RuntimeName: Sendable, Equatable, CustomStringConvertible {
+    package var runtime: ContainerRuntime
 
-    /// Creates the written form of a runtime.
-    public init(_ runtime: ContainerRuntime) { self.runtime = runtime }
+    package init(_ runtime: ContainerRuntime) { self.runtime = runtime }
 
     /// Parses `docker` or `containerd`; `nil` for anything else.
-    public init?(_ text: String) {
+    package init?(_ text: String) {
         guard let runtime = ContainerRuntime(rawValue: text) else { return nil }
         self.runtime = runtime
     }
 
     /// `docker` or `containerd`.
-    public var description: String { runtime.rawValue }
+    package var description: String { runtime.rawValue }
 }
 
 extension RuntimeName: SpecText {
@@ -71,14 +67,14 @@ extension RuntimeName: SpecText {
 }
 
 /// A kernel parameter, `key=value`, sysctl.conf(5).
-public struct SysctlSetting: Sendable, Equatable, CustomStringConvertible {
+package struct SysctlSetting: Sendable, Equatable, CustomStringConvertible {
     /// The key with dots, such as `vm.max_map_count`.
-    public var key: String
+    package var key: String
     /// The value as written.
-    public var value: String
+    package var value: String
 
     /// Parses `key=value`; `nil` if the equals sign, the key or the value is missing.
-    public init?(_ text: String) {
+    package init?(_ text: String) {
         guard let split = text.firstIndex(of: "=") else { return nil }
         key = String(text[..<split].trimmed)
         value = String(text[text.index(after: split)...].trimmed)
@@ -88,7 +84,7 @@ public struct SysctlSetting: Sendable, Equatable, CustomStringConvertible {
     }
 
     /// `key=value`.
-    public var description: String { "\(key)=\(value)" }
+    package var description: String { "\(key)=\(value)" }
 }
 
 extension SysctlSetting: SpecText {

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-public import Core
+package import Core
 import NodeAPI
 
 /// A subnet for machines.
-public struct SubnetSpec: Sendable, Equatable {
-    /// What a subnet is for.
-    public enum Kind: String, Sendable, CaseIterable {
+package struct SubnetSpec: Sendable, Equatable {
+    package enum Kind: String, Sendable, CaseIterable {
         /// Machines that the internet can reach.
         case `public` = "Public"
         /// Machines that only reach out.
@@ -18,29 +17,27 @@ public struct SubnetSpec: Sendable, Equatable {
     package static let externalEgress = "External"
 
     /// The name that instance groups refer to, usually the zone's name.
-    public var name: String = ""
+    package var name: String = ""
     /// The zone of the subnet; empty if it spans a region.
-    public var zone: String = ""
+    package var zone: String = ""
     /// The region of a subnet that spans all its zones.
-    public var region: String?
+    package var region: String?
     /// Further routes of a private subnet on AWS, which the private subnets of its zone share.
-    public var additionalRoutes: [RouteSpec] = []
+    package var additionalRoutes: [RouteSpec] = []
     /// Its part of the machines' network; `nil` for the cloud's default.
-    public var cidr: IPv4CIDR?
+    package var cidr: IPv4CIDR?
     /// A private subnet's way out: the ID of a NAT gateway, a transit gateway or an elastic IP, or `External`.
-    public var egress: String?
+    package var egress: String?
     /// The ID of an existing subnet, which is never changed.
-    public var id: String?
+    package var id: String?
     /// Its IPv6 network on AWS, where machines then have an address of each family; pods only have IPv4.
-    public var ipv6CIDR: IPv6Slice?
-    /// What it is for.
-    public var type = Kind.public
+    package var ipv6CIDR: IPv6Slice?
+    package var type = Kind.public
 
-    /// Creates a subnet without any field set.
-    public init() {}
+    package init() {}
 
     /// Creates a public subnet named after its zone.
-    public init(zone: String) {
+    package init(zone: String) {
         self.name = zone
         self.zone = zone
     }

@@ -2,9 +2,9 @@
 import NodeAPI
 
 /// What is reachable from outside the cluster.
-public struct TopologySpec: Sendable, Equatable {
+package struct TopologySpec: Sendable, Equatable {
     /// The subnets that a role's machines have to be in.
-    public enum Exposure: String, Sendable, CaseIterable {
+    package enum Exposure: String, Sendable, CaseIterable {
         /// Those with a route from the internet.
         case `public`
         /// Those without one.
@@ -12,21 +12,19 @@ public struct TopologySpec: Sendable, Equatable {
     }
 
     /// How machines are reached by SSH, through the groups with the role `Bastion`.
-    public var bastion: Bastion?
+    package var bastion: Bastion?
     /// How DNS names are published.
-    public var dns: DNSTopology?
+    package var dns: DNSTopology?
     /// Where the control plane is; `nil` for any subnet.
-    public var masters: Exposure?
+    package var masters: Exposure?
     /// Where workers are; `nil` for any subnet.
-    public var nodes: Exposure?
+    package var nodes: Exposure?
 
-    /// Creates the topology without any field set.
-    public init() {}
+    package init() {}
 
     /// How DNS names are published for operators; machines find them in their hosts files.
-    public struct DNSTopology: Sendable, Equatable {
-        /// A kind of hosted zone.
-        public enum Kind: String, Sendable, CaseIterable {
+    package struct DNSTopology: Sendable, Equatable {
+        package enum Kind: String, Sendable, CaseIterable {
             /// A zone that the internet can resolve.
             case `public` = "Public"
             /// A zone for the VPCs that are associated with it.
@@ -36,21 +34,19 @@ public struct TopologySpec: Sendable, Equatable {
         }
 
         /// The kind of ``ClusterSpec/dnsZone``; `nil` for a public one.
-        public var type: Kind? = .public
+        package var type: Kind? = .public
 
-        /// Creates the setting for a public zone.
-        public init() {}
+        package init() {}
     }
 
     /// The way to the bastions.
-    public struct Bastion: Sendable, Equatable {
+    package struct Bastion: Sendable, Equatable {
         /// The name of their load balancer in ``ClusterSpec/dnsZone``.
-        public var bastionPublicName: String?
+        package var bastionPublicName: String?
         /// Their load balancer; `nil` for a public one.
-        public var loadBalancer: LoadBalancerSpec?
+        package var loadBalancer: LoadBalancerSpec?
 
-        /// Creates settings without any field set.
-        public init() {}
+        package init() {}
     }
 }
 

@@ -2,19 +2,18 @@
 import NodeAPI
 
 /// Something for cloud-init to do on a new machine, besides starting nodeup.
-public struct UserDataPart: Sendable, Equatable {
+package struct UserDataPart: Sendable, Equatable {
     /// The file name; scripts run in the order of their names.
-    public var name = ""
+    package var name = ""
     /// The MIME type, such as `text/cloud-config`.
-    public var type = ""
+    package var type = ""
     /// Any text.
-    public var content = ""
+    package var content = ""
 
-    /// Creates a part without any field set.
-    public init() {}
+    package init() {}
 
     /// The part that starts nodeup.
-    public static func nodeup(_ script: String) -> Self {
+    package static func nodeup(_ script: String) -> Self {
         var part = Self()
         (part.name, part.type, part.content) = ("nodeup.sh", "text/x-shellscript", script)
         return part

@@ -3,11 +3,11 @@ import Core
 
 extension Cluster {
     /// The etcd release of a spec that names none, as long as its Kubernetes accepts it.
-    public static let standardEtcdVersion = VersionPolicy.standardEtcd
+    package static let standardEtcdVersion = VersionPolicy.standardEtcd
     /// The default size of etcd volumes in GiB.
     ///
     /// - Differs: kops defaults to 20; in the local cloud, volumes are files on this host.
-    public static let standardVolumeSize = 2
+    package static let standardVolumeSize = 2
 
     /// The cluster with all defaults filled in; declared values are kept.
     ///
@@ -82,7 +82,7 @@ extension ClusterSpec {
     ///
     /// - Source: kops `create cluster`: removes `control-plane-` or `master-`, then common leading letters while the
     ///   first name has more than one; `local-a` and `local-b` become `a` and `b`.
-    public static func memberNames(of groups: [String]) -> [String] {
+    package static func memberNames(of groups: [String]) -> [String] {
         var names = groups.map { name in
             ["control-plane-", "master-"].first { name.hasPrefix($0) }.map { String(name.dropFirst($0.count)) } ?? name
         }

@@ -3,7 +3,7 @@ import Core
 
 extension Cluster {
     /// The annotation with the address that the API servers of a bare-metal cluster share.
-    public static let apiAddressAnnotation = "kopslite.io/api-address"
+    package static let apiAddressAnnotation = "kopslite.io/api-address"
 }
 
 extension ClusterCheck {

@@ -3,11 +3,11 @@ import Core
 
 extension Cluster {
     /// The annotation that turns gossip on or off, whatever the cluster's name.
-    public static let gossipAnnotation = "kopslite.io/gossip"
+    package static let gossipAnnotation = "kopslite.io/gossip"
     /// The annotation with the name server of `spec.dnsZone`, if that is not in the cloud.
-    public static let dnsServerAnnotation = "kopslite.io/dns-server"
+    package static let dnsServerAnnotation = "kopslite.io/dns-server"
     /// The annotation that lets control planes take over the DNS records that kops has left.
-    public static let dnsAdoptAnnotation = PublishedNames.adoptAnnotation
+    package static let dnsAdoptAnnotation = PublishedNames.adoptAnnotation
 
     package var dnsServer: String? { metadata.annotations[Self.dnsServerAnnotation] }
 

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-public import Core
+package import Core
 
 extension Cluster {
     /// The annotation with the release that an unfinished upgrade started from, such as `1.32.13`.
-    public static let emulatedVersionAnnotation = "kopslite.io/emulated-version"
+    package static let emulatedVersionAnnotation = "kopslite.io/emulated-version"
 
     /// The release that the control plane emulates, and that everything else still runs; `nil` if there is none.
-    public var emulatedVersion: KubernetesVersion? {
+    package var emulatedVersion: KubernetesVersion? {
         metadata.annotations[Self.emulatedVersionAnnotation].flatMap { KubernetesVersion($0) }
     }
 }

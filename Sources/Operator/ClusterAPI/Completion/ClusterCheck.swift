@@ -5,7 +5,7 @@ import Core
 ///
 /// - Source: kops `pkg/apis/kops/validation`.
 /// - Differs: kops stops at the first error; here all are reported, each with its path and remedy.
-public struct ClusterCheck: Sendable {
+package struct ClusterCheck: Sendable {
     package let cluster: Cluster
     package let groups: [InstanceGroup]
     /// The spec with its defaults.
@@ -31,7 +31,7 @@ public struct ClusterCheck: Sendable {
     }
 
     /// The problems of each object and of their combination; empty if the cluster can run.
-    public func all() -> [SpecError] {
+    package func all() -> [SpecError] {
         var errors = separate()
         guard isUnderstood else { return errors }
         let together = combinedProblems().besides(unsupportedFields.all(of: cluster))
@@ -45,7 +45,7 @@ public struct ClusterCheck: Sendable {
     }
 
     /// The problems of each object by itself, while others may still be missing.
-    public func separate() -> [SpecError] {
+    package func separate() -> [SpecError] {
         // The other fields can only be checked for a supported cloud.
         if let problem = cloudProblem {
             return [SpecError(subject: subject, problems: cluster.written.malformed + [problem])]
@@ -131,8 +131,7 @@ public struct ClusterCheck: Sendable {
         return problems
     }
 
-    /// The problem of an invalid cluster name.
-    public static func badName(_ name: String, at path: SpecPath) -> SpecProblem {
+    package static func badName(_ name: String, at path: SpecPath) -> SpecProblem {
         SpecProblem(
             path,
             value: name,
@@ -192,13 +191,12 @@ public struct ClusterCheck: Sendable {
     }
 
     /// Whether a URL can be a file repository: `http` or `https` with a host, or `file` with an absolute path.
-    public static func isFileRepository(_ url: String) -> Bool {
+    package static func isFileRepository(_ url: String) -> Bool {
         let hasPlace = ["http://", "https://", "file:///"].contains { url.hasPrefix($0) && url.count > $0.count }
         return hasPlace && !url.contains { $0.isWhitespace || "?#".contains($0) }
     }
 
-    /// The problem of an invalid file repository URL.
-    public static func badFileRepository(_ url: String, at path: SpecPath) -> SpecProblem {
+    package static func badFileRepository(_ url: String, at path: SpecPath) -> SpecProblem {
         SpecProblem(
             path,
             value: url,

@@ -3,10 +3,10 @@ import Core
 
 extension InstanceGroup {
     /// The annotation with the fingerprints of the keys that may sign the group's images, comma-separated.
-    public static let imageKeysAnnotation = WellKnownName.imageKeysAnnotation
+    package static let imageKeysAnnotation = WellKnownName.imageKeysAnnotation
 
     /// The fingerprints, as `nodeup bake` prints them; `nil` if any image will do.
-    public var imageKeys: [String]? {
+    package var imageKeys: [String]? {
         metadata.annotations[Self.imageKeysAnnotation]?.split { $0 == "," || $0 == " " }.map(String.init)
     }
 

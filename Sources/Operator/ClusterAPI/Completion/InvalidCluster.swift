@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
 /// All problems of a cluster that cannot be used.
-public struct InvalidCluster: Error, Sendable, Equatable, CustomStringConvertible {
+package struct InvalidCluster: Error, Sendable, Equatable, CustomStringConvertible {
     /// At least one error: the cluster's first, then those of instance groups by name.
-    public let errors: [SpecError]
+    package let errors: [SpecError]
 
-    /// Creates an error from its parts.
-    public init(errors: [SpecError]) { self.errors = errors }
+    package init(errors: [SpecError]) { self.errors = errors }
 
     /// One line per problem.
-    public var description: String { errors.map(\.description).joined(separator: "\n") }
+    package var description: String { errors.map(\.description).joined(separator: "\n") }
 }

@@ -1,20 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
-public import Core
+package import Core
 
 /// A complete and valid cluster; everything past the specification works with this type.
-public struct ResolvedCluster: Sendable, Equatable {
+package struct ResolvedCluster: Sendable, Equatable {
     /// The cluster with all defaults filled in.
-    public internal(set) var cluster: Cluster
+    package internal(set) var cluster: Cluster
     /// The instance groups with all defaults filled in, sorted by name, without the ``bastions``.
-    public let groups: [InstanceGroup]
+    package let groups: [InstanceGroup]
     /// The groups whose machines only pass on SSH, sorted by name.
-    public let bastions: [InstanceGroup]
+    package let bastions: [InstanceGroup]
     /// The addresses and names in machines' configurations.
-    public private(set) var network: NetworkConfig
-    /// The network of the machines.
-    public let networkCIDR: IPv4CIDR
+    package private(set) var network: NetworkConfig
+    package let networkCIDR: IPv4CIDR
     /// The etcd cluster `main`.
-    public let etcd: EtcdClusterSpec
+    package let etcd: EtcdClusterSpec
     /// Whether the spec names no etcd release, so that it follows from the Kubernetes release.
     package let isEtcdImplied: Bool
     /// Whether the spec names an existing network without its range, so that ``networkCIDR`` is only the default.
@@ -22,14 +21,14 @@ public struct ResolvedCluster: Sendable, Equatable {
     /// The names of the subnets whose `cidr` the spec leaves open.
     let unsizedSubnets: Set<String>
     /// The machines of a bare-metal cluster, which its specs do not name.
-    public var hosts: [EnrolledHost] = []
+    package var hosts: [EnrolledHost] = []
     /// The machines that a cloud has given an address, which tells whether a worker or its
     /// ``ResolvedMachine/twin`` is in use, or both.
-    public var addressed: Set<String> = []
+    package var addressed: Set<String> = []
     /// The store's list of addresses, by machine, if it was read for ``addressed``.
     package var recordedAddresses: [String: String]?
     /// Where groups launch the machines, the instance group of each one that the control plane has seen, by the machine's name.
-    public var instances: [String: String] = [:]
+    package var instances: [String: String] = [:]
     /// What the add-ons of the catalogue need, which only an update knows.
     package var addonNeeds: [AddonNeeds] = []
     /// The architectures of each group, by its name, where more is known of them than the specs say.
@@ -45,17 +44,17 @@ public struct ResolvedCluster: Sendable, Equatable {
     /// `nil` unless the cluster has come from kops.
     package var heritage: KopsHeritage?
     /// The public key with which machines are launched.
-    public var sshCredential: SSHCredential?
+    package var sshCredential: SSHCredential?
     private let cloud: ChosenCloud
 
     /// The rules of the cluster's cloud.
     package var rules: any CloudRules { cloud.rules }
     /// How the cluster's cloud works.
-    public var facts: CloudFacts { rules.facts }
+    package var facts: CloudFacts { rules.facts }
     package var advice: MachineAdvice { MachineAdvice(for: name, facts) }
 
     /// All etcd clusters as in machines' configurations, `main` first.
-    public var etcdClusters: [EtcdClusterConfig] {
+    package var etcdClusters: [EtcdClusterConfig] {
         EtcdClusterConfig.names.compactMap { name in
             cluster.spec.etcdClusters.first { $0.name == name }?.config
         }
@@ -108,7 +107,7 @@ public struct ResolvedCluster: Sendable, Equatable {
     /// The cluster with the shared API address that machines and kubeconfigs already use.
     ///
     /// It is kept even if only one API server remains, unless it is outside of the machines' network.
-    public func keeping(apiAddress: String?) -> ResolvedCluster {
+    package func keeping(apiAddress: String?) -> ResolvedCluster {
         guard network.apiAddress == nil, let apiAddress, let address = IPv4Address(apiAddress),
             networkCIDR.contains(address)
         else { return self }
@@ -124,7 +123,7 @@ public struct ResolvedCluster: Sendable, Equatable {
     }
 
     /// The cluster with the twins that its cloud has, which is more certain than the store's list of addresses.
-    public func preferring(_ existing: [String]) -> ResolvedCluster {
+    package func preferring(_ existing: [String]) -> ResolvedCluster {
         var result = self
         result.addressed = addressed.union(existing).subtracting(absentTwins(beside: Set(existing)))
         return result
@@ -136,25 +135,23 @@ public struct ResolvedCluster: Sendable, Equatable {
     }
 
     /// The cluster's DNS name.
-    public var name: String { cluster.metadata.name }
-    /// The Kubernetes release.
-    public var kubernetesVersion: KubernetesVersion { cluster.spec.kubernetesVersion }
+    package var name: String { cluster.metadata.name }
+    package var kubernetesVersion: KubernetesVersion { cluster.spec.kubernetesVersion }
     /// The release whose API is served, and that nodes run; the previous one until an upgrade is finished.
-    public var servedVersion: KubernetesVersion { cluster.emulatedVersion ?? kubernetesVersion }
-    /// The container runtime.
-    public var containerRuntime: ContainerRuntime {
+    package var servedVersion: KubernetesVersion { cluster.emulatedVersion ?? kubernetesVersion }
+    package var containerRuntime: ContainerRuntime {
         cluster.spec.containerRuntime?.runtime ?? kubernetesVersion.standardRuntime
     }
     /// The program that sets up kubelet and the control plane.
-    public var bootstrapper: Bootstrapper { cluster.spec.bootstrapper ?? .nodeup }
+    package var bootstrapper: Bootstrapper { cluster.spec.bootstrapper ?? .nodeup }
 
     /// All declared or enrolled machines, sorted by group.
-    public var machines: [ResolvedMachine] { groups.flatMap(machines(of:)) }
+    package var machines: [ResolvedMachine] { groups.flatMap(machines(of:)) }
 
     package var launching: Launching { facts.launching }
 
     /// The machines of a group, distributed over its subnets in turn.
-    public func machines(of group: InstanceGroup) -> [ResolvedMachine] {
+    package func machines(of group: InstanceGroup) -> [ResolvedMachine] {
         let (name, role) = (group.metadata.name, group.spec.role.role)
         if launching.roster == .enrollment {
             return hosts.filter { $0.group == name }.map { ResolvedMachine(name: $0.name, group: name, role: role) }
@@ -173,19 +170,19 @@ public struct ResolvedCluster: Sendable, Equatable {
     }
 
     /// The names of the groups in which fewer machines are enrolled than their `minSize`.
-    public var incompleteGroups: [String] {
+    package var incompleteGroups: [String] {
         groups.filter { !launching.launchesSuccessors && machines(of: $0).count < $0.spec.minSize ?? 0 }.map(
             \.metadata.name
         )
     }
 
     /// The kernel parameters for a group; its own override the cluster's.
-    public func sysctls(for group: InstanceGroup) -> [String: String] {
+    package func sysctls(for group: InstanceGroup) -> [String: String] {
         (cluster.spec.sysctlParameters + group.spec.sysctlParameters).reduce(into: [:]) { $0[$1.key] = $1.value }
     }
 
     /// The configuration of containerd for a group; `nil` if none is declared.
-    public func containerd(for group: InstanceGroup) -> ContainerdSpec? {
+    package func containerd(for group: InstanceGroup) -> ContainerdSpec? {
         guard var merged = group.spec.containerd?.inheriting(cluster.spec.containerd) ?? cluster.spec.containerd else {
             return nil
         }
@@ -197,13 +194,13 @@ public struct ResolvedCluster: Sendable, Equatable {
     }
 
     /// The cloud labels for a group's machines; its own override the cluster's.
-    public func cloudLabels(of group: String) -> [String: String] {
+    package func cloudLabels(of group: String) -> [String: String] {
         let own = groups.first { $0.metadata.name == group }?.spec.cloudLabels ?? [:]
         return cluster.spec.cloudLabels.merging(own) { $1 }
     }
 
     /// The declared files for a group's machines.
-    public func files(for group: InstanceGroup) -> [NodeFile] {
+    package func files(for group: InstanceGroup) -> [NodeFile] {
         let declared = cluster.spec.fileAssets + group.spec.fileAssets
         return declared.filter { $0.roles.isEmpty || $0.roles.contains(group.spec.role) }.compactMap { file in
             guard let bytes = file.bytes, let mode = file.permissions else { return nil }
@@ -212,7 +209,7 @@ public struct ResolvedCluster: Sendable, Equatable {
     }
 
     /// The operating system packages for a group, sorted and without duplicates.
-    public func packages(for group: InstanceGroup) -> [String] {
+    package func packages(for group: InstanceGroup) -> [String] {
         Set(cluster.spec.packages + group.spec.packages).sorted()
     }
 }
@@ -246,7 +243,7 @@ extension ClusterSpec {
 
 extension ResolvedCluster {
     /// The proxy of the machines, which excludes all names and networks of the cluster; `nil` if none is declared.
-    public var egressProxy: EgressProxy? {
+    package var egressProxy: EgressProxy? {
         let spec = cluster.spec
         guard let declared = spec.egressProxy, let host = declared.httpProxy?.host else { return nil }
         var all: [String] = ["localhost", "127.0.0.1", "127.0.0.0/8", "::1", "169.254.169.254"]

@@ -1,19 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 
 /// A declared machine.
-public struct ResolvedMachine: Sendable, Equatable {
+package struct ResolvedMachine: Sendable, Equatable {
     /// The name, unique in the cluster; a cloud uses the group's name and a number starting at 1.
-    public private(set) var name: String
+    package private(set) var name: String
     /// The name of the worker that takes this one's place in a surge; `nil` for a machine that cannot have one.
     ///
     /// `nodes-1` and `nodes-1b` are each other's twins.
-    public private(set) var twin: String?
-    /// The instance group's name.
-    public let group: String
-    /// The machine's role.
-    public let role: InstanceRole
+    package private(set) var twin: String?
+    package let group: String
+    package let role: InstanceRole
     /// The machine's zone; empty on bare metal.
-    public let zone: String
+    package let zone: String
 
     /// Its own name and that of its twin.
     package var names: [String] { [name, twin].compactMap(\.self) }

@@ -4,9 +4,9 @@ import Core
 /// The settings of a component, with what each of them does, from the rows of its type in ``Schema``.
 ///
 /// - Source: kops `pkg/apis/kops/componentconfig.go`, and the help of the programs from 1.20 to 1.34.
-public struct FlagTable: Sendable {
+package struct FlagTable: Sendable {
     /// The kind of value a flag takes.
-    public enum Kind: Sendable {
+    package enum Kind: Sendable {
         case bool
         case int
         case text
@@ -18,12 +18,10 @@ public struct FlagTable: Sendable {
         case document
     }
 
-    /// A field's flag.
-    public struct Entry: Sendable {
+    package struct Entry: Sendable {
         /// The flag's name without dashes, such as `max-pods`.
-        public let flag: String
-        /// The kind of its value.
-        public let kind: Kind
+        package let flag: String
+        package let kind: Kind
     }
 
     /// The component's field in a cluster's spec, which is also its type in ``Schema``.
@@ -54,8 +52,7 @@ public struct FlagTable: Sendable {
     static let controllerManager = FlagTable("kubeControllerManager")
     static let scheduler = FlagTable("kubeScheduler")
 
-    /// The flags of a component.
-    public static func of(_ component: Component) -> Self {
+    package static func of(_ component: Component) -> Self {
         switch component {
         case .kubelet: kubelet
         case .proxy: proxy
@@ -69,14 +66,14 @@ public struct FlagTable: Sendable {
     package func setting(ofFlag flag: String) -> ComponentSetting? { settings.first { $0.flag == flag } }
 
     /// The flags by field name.
-    public var entries: [String: Entry] {
+    package var entries: [String: Entry] {
         byField.compactMapValues { setting in
             setting.takesEffect ? setting.flag.map { Entry(flag: $0, kind: setting.kind) } : nil
         }
     }
 
     /// The values by flag name without dashes; each line of a value is passed as a separate flag.
-    public func arguments(_ fields: [String: FlagValue]) -> [String: String] {
+    package func arguments(_ fields: [String: FlagValue]) -> [String: String] {
         ComponentOptions(fields, of: self).flags
     }
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-public import Core
+package import Core
 
 /// The value of a flag as written in a specification.
-public enum FlagValue: Sendable, Hashable {
+package enum FlagValue: Sendable, Hashable {
     case bool(Bool)
     case int(Int)
     case text(String)
@@ -14,7 +14,7 @@ public enum FlagValue: Sendable, Hashable {
     /// The value as written after `--name=`.
     ///
     /// - Source: kops `pkg/flagbuilder`: lists joined by commas, maps as `k=v` sorted by key.
-    public var argument: String {
+    package var argument: String {
         switch self {
         case .bool(let flag): flag ? "true" : "false"
         case .int(let number): String(number)
@@ -27,7 +27,7 @@ public enum FlagValue: Sendable, Hashable {
     }
 
     /// Hashes the value as it is written on a command line.
-    public func hash(into hasher: inout Hasher) { hasher.combine(argument) }
+    package func hash(into hasher: inout Hasher) { hasher.combine(argument) }
 
     /// The elements of a list, or else the value itself.
     var elements: [String] { if case .list(let elements) = self { elements } else { [argument] } }

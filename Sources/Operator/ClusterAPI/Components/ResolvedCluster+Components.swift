@@ -17,7 +17,7 @@ extension ResolvedCluster {
     }
 
     /// The component flags for a group, by component and flag name without dashes.
-    public func flags(for group: InstanceGroup) -> [String: [String: String]] {
+    package func flags(for group: InstanceGroup) -> [String: [String: String]] {
         components(of: group).reduce(into: [:]) { all, part in
             var arguments = part.value.flags(in: servedVersion.minor)
             if let emulated = cluster.emulatedVersion, part.key != .kubelet, part.key != .proxy {

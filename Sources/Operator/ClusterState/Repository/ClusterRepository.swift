@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-public import ClusterAPI
+package import ClusterAPI
 import Core
 import Foundation
-public import StateStore
+package import StateStore
 
 /// The clusters in a state store: their specs, keys and generations.
-public struct ClusterRepository: Sendable {
+package struct ClusterRepository: Sendable {
     package let authenticated: AuthenticatedStore<OperatorKeys>
     /// Where everything is kept; if a cluster's keyring is at hand, only its authentic objects can be read.
-    public var store: any StateStore { authenticated }
+    package var store: any StateStore { authenticated }
 
     /// Opens the clusters in a store; their keyrings are in the file, else in the directory; with neither, in the store.
     ///
@@ -45,14 +45,14 @@ public struct ClusterRepository: Sendable {
     package var providers: ProviderList { authenticated.keys.providers }
 
     /// The names of all clusters, sorted; a cluster exists once its own object does, and as long as its head does.
-    public func names() async throws -> [String] {
+    package func names() async throws -> [String] {
         let signs = [["spec", "cluster.json"], ["head"]]
         let keys = try await store.list(StoreKey(parts: [])).filter { signs.contains(Array($0.parts.dropFirst())) }
         return Set(keys.map { $0.parts[0] }).sorted()
     }
 
     /// A cluster's spec as it was written; `nil` if there is none.
-    public func cluster(_ name: String) async throws -> Cluster? {
+    package func cluster(_ name: String) async throws -> Cluster? {
         let key = try ClusterLayout(clusterName: name).cluster()
         guard let document = try await document(at: key) else { return nil }
         await authenticated.keys.note(cloud: document["spec"]?["cloudProvider"]?.string ?? "", of: name)
@@ -70,7 +70,7 @@ public struct ClusterRepository: Sendable {
     }
 
     /// A cluster that has to exist.
-    public func existing(_ name: String) async throws -> Cluster {
+    package func existing(_ name: String) async throws -> Cluster {
         if let cluster = try await cluster(name) { return cluster }
         try await LossCheck(in: self).refuseLostDeclaration(of: name)
         try await refuseFolderOfKops(name)
@@ -125,7 +125,7 @@ public struct ClusterRepository: Sendable {
     }
 
     /// A cluster's instance groups, sorted by name; those to be `replaced` are not read.
-    public func groups(of name: String, except replaced: [String] = []) async throws -> [InstanceGroup] {
+    package func groups(of name: String, except replaced: [String] = []) async throws -> [InstanceGroup] {
         var groups: [InstanceGroup] = []
         let layout = ClusterLayout(clusterName: name)
         let skipped = Set(replaced.compactMap { try? layout.instanceGroup($0) })
@@ -146,7 +146,7 @@ public struct ClusterRepository: Sendable {
     /// A cluster with its instance groups, completed and validated.
     ///
     /// - Throws: ``CommandFailure``, also if the spec of a published group is missing.
-    public func resolved(_ name: String) async throws -> ResolvedCluster {
+    package func resolved(_ name: String) async throws -> ResolvedCluster {
         let cluster = try await existing(name)
         let groups = try await groups(of: name)
         try await LossCheck(in: self).refuseLostGroup(besides: groups, of: name)

@@ -2,17 +2,15 @@
 package import ClusterAPI
 
 /// The result of `validate cluster`.
-public struct ValidationReport: Sendable, Equatable {
+package struct ValidationReport: Sendable, Equatable {
     /// Something that is wrong with one object.
-    public struct Problem: Sendable, Equatable {
+    package struct Problem: Sendable, Equatable {
         /// The kind of object, such as `Machine`.
-        public var kind: String
-        /// The object's name.
-        public var name: String
-        /// What is wrong.
-        public var message: String
+        package var kind: String
+        package var name: String
+        package var message: String
         /// Whether it stays until an operator does something, so that waiting is of no use.
-        public var needsOperator = false
+        package var needsOperator = false
         /// The node that is not ready, if that is the problem or its cause.
         package var unreadyNode: String?
         /// The generation to which the message advises a revert; `nil` if it does not.
@@ -67,13 +65,13 @@ public struct ValidationReport: Sendable, Equatable {
     }
 
     /// What makes the cluster invalid.
-    public var problems: [Problem] = []
+    package var problems: [Problem] = []
     /// Problems that do not make the cluster invalid.
-    public var warnings: [Problem] = []
+    package var warnings: [Problem] = []
     package var nodes: [NodeRow] = []
     package var backups: [BackupRow] = []
     /// What deleted machines have left behind.
-    public var leftovers: [Problem] = []
+    package var leftovers: [Problem] = []
     /// The results of `--deep`.
     package var checks: [TrafficCheck] = []
 
@@ -93,8 +91,7 @@ public struct ValidationReport: Sendable, Equatable {
         self.checks = checks
     }
 
-    /// Whether the cluster is ready.
-    public var isValid: Bool { !hasFailed && !checks.contains { $0.status == .unchecked } }
+    package var isValid: Bool { !hasFailed && !checks.contains { $0.status == .unchecked } }
     /// Whether something is known to be wrong.
     package var hasFailed: Bool { !problems.isEmpty || checks.contains { $0.status == .failed } }
     /// Whether the problems may disappear by themselves.

@@ -5,11 +5,11 @@ import Core
 import StateStore
 
 /// An error that ends a command.
-public struct CommandFailure: Error, CustomStringConvertible {
+package struct CommandFailure: Error, CustomStringConvertible {
     /// What failed and how to fix it, one line per reason.
-    public let reasons: [String]
+    package let reasons: [String]
     /// Further lines to read or run as they are: a difference, commands, the next steps.
-    public let details: [String]
+    package let details: [String]
     /// The exit code; 2 only if a check has failed, such as `validate` or `get drift`.
     package let exitCode: Int32
 
@@ -26,7 +26,7 @@ public struct CommandFailure: Error, CustomStringConvertible {
     package var lines: [String] { reasons + details }
 
     /// The reasons and the details, one per line.
-    public var description: String { lines.joined(separator: "\n") }
+    package var description: String { lines.joined(separator: "\n") }
 
     /// The lines to print for any error, with each cause once.
     package static func lines(of error: any Error) -> [String] {

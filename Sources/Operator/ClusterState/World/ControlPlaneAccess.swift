@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import Clouds
-public import ClusterAPI
+package import ClusterAPI
 import Core
 import Foundation
 import HTTP
@@ -106,7 +106,7 @@ struct ControlPlaneAccess {
 
 extension World {
     /// Issues a certificate with the cluster's CA, for the address that the control plane has published.
-    public func adminCredentials(
+    package func adminCredentials(
         of cluster: ResolvedCluster,
         in repository: ClusterRepository,
         lifetime: Duration

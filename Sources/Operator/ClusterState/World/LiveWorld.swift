@@ -1,48 +1,45 @@
 // SPDX-License-Identifier: Apache-2.0
-public import Clouds
-public import ClusterAPI
-public import Foundation
-public import HTTP
+package import Clouds
+package import ClusterAPI
+package import Foundation
+package import HTTP
 import ObjectStores
-public import StateStore
+package import StateStore
 import SystemPackage
 
 /// The real clock, network, stores and clouds.
-public struct LiveWorld: World {
-    /// The continuous clock.
-    public let clock: any Clock<Duration> = ContinuousClock()
-    /// The environment of the process.
-    public let environment = ProcessInfo.processInfo.environment
+package struct LiveWorld: World {
+    package let clock: any Clock<Duration> = ContinuousClock()
+    package let environment = ProcessInfo.processInfo.environment
     /// A client that all operations share.
-    public let http: any HTTPClient = CurlClient()
+    package let http: any HTTPClient = CurlClient()
 
     private let providers: ProviderList
 
     package init(providers: ProviderList) { self.providers = providers }
 
     /// ssh, with the configuration file `$KOPSLITE_SSH_CONFIG` if that is set; root reaches this machine without it.
-    public var shell: any RemoteShell {
+    package var shell: any RemoteShell {
         DirectShell(otherwise: OpenSSH(configuration: environment["KOPSLITE_SSH_CONFIG"]))
     }
 
-    /// The system's time.
-    public var now: Date { Date() }
+    package var now: Date { Date() }
 
     /// `user@host`, with the user from the environment, unless `$KOPSLITE_AUTHOR` has another name.
-    public var author: String {
+    package var author: String {
         if let name = environment["KOPSLITE_AUTHOR"], !name.isEmpty { return name.onOneLine }
         let user = environment["SUDO_USER"] ?? environment["USER"] ?? environment["LOGNAME"] ?? NSUserName()
         return "\(user)@\(ProcessInfo.processInfo.hostName)"
     }
 
     /// `kopslite` in `$XDG_CONFIG_HOME`, or in `~/.config`.
-    public var keyringDirectory: String? {
+    package var keyringDirectory: String? {
         func path(_ variable: String) -> String? { environment[variable].flatMap { $0.hasPrefix("/") ? $0 : nil } }
         return (path("XDG_CONFIG_HOME") ?? (path("HOME") ?? NSHomeDirectory()) + "/.config") + "/kopslite"
     }
 
     /// Opens a directory or bucket; a credentials file hides the operator's own credentials.
-    public func store(at url: String, credentialsFile: String?) throws -> any StateStore {
+    package func store(at url: String, credentialsFile: String?) throws -> any StateStore {
         var context = StoreContext.live
         context.allowsPlainHTTP = environment["KOPSLITE_ALLOW_HTTP"] == "1"
         var file = credentialsFile
@@ -55,7 +52,7 @@ public struct LiveWorld: World {
     }
 
     /// The file next to this program, or for the other architecture in `ARCH` or `../lib/kopslite/ARCH` beside it.
-    public func agent(named name: String) throws -> [UInt8]? {
+    package func agent(named name: String) throws -> [UInt8]? {
         let program = FilePath(try FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe"))
         let architecture = Architecture(qualifying: name)
         for folder in architecture == .current ? [""] : ["\(architecture)/", "../lib/kopslite/\(architecture)/"] {
@@ -66,14 +63,13 @@ public struct LiveWorld: World {
     }
 
     /// Asks the C library, which tells a name without an address from one that does not exist.
-    public func isUnknownToResolver(_ name: String) async -> Bool {
+    package func isUnknownToResolver(_ name: String) async -> Bool {
         var found: UnsafeMutablePointer<addrinfo>?
         defer { if let found { freeaddrinfo(found) } }
         return getaddrinfo("\(name).", nil, nil, &found) == EAI_NONAME
     }
 
-    /// The embedded cloud.
-    public func cloud(named name: String) throws -> any Cloud {
+    package func cloud(named name: String) throws -> any Cloud {
         guard name == providers.embedded.name else {
             let refusal = providers.rules.refusal(of: name)
             throw CommandFailure(refusal.message, remedy: refusal.remedy)
@@ -84,7 +80,7 @@ public struct LiveWorld: World {
     }
 
     /// A client for the addresses that the control plane has published.
-    public func kubeAPI(of cluster: ResolvedCluster, in repository: ClusterRepository) async throws -> any KubernetesAPI
+    package func kubeAPI(of cluster: ResolvedCluster, in repository: ClusterRepository) async throws -> any KubernetesAPI
     {
         try await controlPlaneAccess(to: cluster, in: repository).client(http)
     }

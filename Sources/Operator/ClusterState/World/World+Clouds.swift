@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-public import Clouds
+package import Clouds
 package import ClusterAPI
 package import Core
 import ObjectStores
@@ -8,7 +8,7 @@ import StateStore
 
 extension World {
     /// The cloud with the given name, for the clusters of a repository.
-    public func cloud(named name: String, for repository: ClusterRepository) throws -> any Cloud {
+    package func cloud(named name: String, for repository: ClusterRepository) throws -> any Cloud {
         try cloud(named: name, among: repository.providers, in: context(for: repository))
     }
 

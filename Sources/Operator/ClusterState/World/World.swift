@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-public import Clouds
-public import ClusterAPI
-public import Core
-public import Foundation
-public import HTTP
-public import StateStore
+package import Clouds
+package import ClusterAPI
+package import Core
+package import Foundation
+package import HTTP
+package import StateStore
 package import SystemPackage
 
 /// Everything outside the process that operations use; ``LiveWorld`` is the real one.
-public protocol World: Sendable {
+package protocol World: Sendable {
     /// The clock for waiting.
     var clock: any Clock<Duration> { get }
     /// The current time.
@@ -46,10 +46,10 @@ public protocol World: Sendable {
 
 extension World {
     /// Opens the store at a URL with the operator's credentials.
-    public func store(at url: String) throws -> any StateStore { try store(at: url, credentialsFile: nil) }
+    package func store(at url: String) throws -> any StateStore { try store(at: url, credentialsFile: nil) }
 
     /// Returns `false`, for worlds without a resolver.
-    public func isUnknownToResolver(_ name: String) async -> Bool { false }
+    package func isUnknownToResolver(_ name: String) async -> Bool { false }
 
     /// The directory for downloads and the local cloud's base images.
     package var cacheDirectory: FilePath { FilePath(environment["KOPSLITE_CACHE"] ?? "/var/cache/kopslite") }
@@ -64,7 +64,7 @@ extension World {
 }
 
 /// The API server's operations that commands need.
-public protocol KubernetesAPI: Sendable {
+package protocol KubernetesAPI: Sendable {
     /// The object or list at a path, such as `/api/v1/nodes`.
     func get(_ path: String) async throws -> JSONValue
     /// Deletes an object; a missing one is not an error.
@@ -83,32 +83,32 @@ public protocol KubernetesAPI: Sendable {
 
 extension KubernetesAPI {
     /// Throws; for clients that only handle objects.
-    public func text(at path: String) async throws -> String { throw CommandFailure("this client cannot read files") }
+    package func text(at path: String) async throws -> String { throw CommandFailure("this client cannot read files") }
 
     /// Throws; for clients that only handle objects.
-    public func log(ofPod path: String) async throws -> String {
+    package func log(ofPod path: String) async throws -> String {
         throw CommandFailure("this client cannot read the logs of pods")
     }
 
     /// Throws; for clients that only handle objects.
-    public func exec(_ command: [String], inPod path: String) async throws -> String {
+    package func exec(_ command: [String], inPod path: String) async throws -> String {
         throw CommandFailure("this client cannot run commands in pods")
     }
 }
 
 /// The credentials in a kubeconfig.
-public struct AdminCredentials: Sendable, CustomStringConvertible {
+package struct AdminCredentials: Sendable, CustomStringConvertible {
     /// The API server's URL, such as `https://api.demo.example.com`.
-    public var server: String
+    package var server: String
     /// The name to verify if the URL contains an IP address.
-    public var serverName: String?
+    package var serverName: String?
     /// The trusted CA certificates, PEM.
-    public var authorities: String
+    package var authorities: String
     /// The client certificate, PEM.
-    public var certificate: String
+    package var certificate: String
     /// Its private key, PEM.
-    public var privateKey: String
+    package var privateKey: String
 
     /// Excludes the private key.
-    public var description: String { "<credentials for \(server)>" }
+    package var description: String { "<credentials for \(server)>" }
 }

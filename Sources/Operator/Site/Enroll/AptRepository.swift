@@ -5,7 +5,7 @@ import Core
 import Foundation
 
 /// A signed repository with the package nodeup, as `make apt-repo` makes it.
-public struct AptRepository: Sendable {
+package struct AptRepository: Sendable {
     let url: String
     private let key: [UInt8]
     /// apt tells the two formats of a key by the name of its file.
@@ -17,7 +17,7 @@ public struct AptRepository: Sendable {
     /// Checks the repository's URL, and the contents of the file with its public key.
     ///
     /// - Throws: ``CommandFailure``.
-    public init(url: String, key: [UInt8]) throws {
+    package init(url: String, key: [UInt8]) throws {
         guard url.wholeMatch(of: /(https?:\/\/|file:\/)[-A-Za-z0-9._~%:\/+]+/) != nil else {
             throw CommandFailure(
                 "--apt-repository: user-data cannot hold this URL",

@@ -12,7 +12,7 @@ extension Enrollment {
     ///
     /// A machine without nodeup gets the one of the current generation. `ignored` are codes of preflight findings.
     /// For the first machine of its architecture in a group, a generation with its files is published.
-    public func join(ignoring ignored: [String] = [], progress: (String) -> Void) async throws {
+    package func join(ignoring ignored: [String] = [], progress: (String) -> Void) async throws {
         // What the store alone refuses is refused without a login.
         _ = try await generation()
         let architecture = try await machineArchitecture()

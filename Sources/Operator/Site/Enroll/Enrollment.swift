@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-public import ClusterAPI
-public import ClusterState
+package import ClusterAPI
+package import ClusterState
 import Core
 import EtcdRecords
 import Foundation
@@ -8,15 +8,15 @@ import ObjectStores
 import StateStore
 
 /// Adds a machine to a bare-metal cluster.
-public struct Enrollment: Sendable {
+package struct Enrollment: Sendable {
     /// The name of the machine's node; `nil` chooses one.
-    public var machine: String?
+    package var machine: String?
     /// A disk or a directory on the machine, by etcd cluster; the default is `/var/lib/etcd-<name>`.
-    public var etcdVolumes: [String: String] = [:]
+    package var etcdVolumes: [String: String] = [:]
     /// The machine's credentials for the store; `nil` looks in `$KOPSLITE_MACHINE_CREDENTIALS`.
-    public var credentials: [UInt8]?
+    package var credentials: [UInt8]?
     /// How long the join document is valid; a worker's first certificate lasts a day.
-    public var validity = Duration.seconds(3600)
+    package var validity = Duration.seconds(3600)
 
     /// Is told when the first machine begins to serve its store.
     package var note: @Sendable (String) -> Void = { _ in }
@@ -32,7 +32,7 @@ public struct Enrollment: Sendable {
     /// Checks that a machine fits into a group, without changing anything.
     ///
     /// - Throws: ``CommandFailure``.
-    public init(
+    package init(
         of login: SSHLogin,
         into group: String,
         of cluster: ResolvedCluster,
@@ -78,7 +78,7 @@ public struct Enrollment: Sendable {
     }
 
     /// Records the machine and returns its signed join document, which replaces any earlier one.
-    public func document() async throws -> [UInt8] { try await issue().signed }
+    package func document() async throws -> [UInt8] { try await issue().signed }
 
     /// The machine that is already enrolled at this address.
     var known: EnrolledHost? { cluster.hosts.first { $0.login.address == login.address } }

@@ -10,9 +10,9 @@ import StateStore
 /// User-data with which one bare-metal machine joins at its first boot, from the templates in `cloud-init`.
 ///
 /// It stays on the machine and on whatever has served it, so its join document has no credentials for the store.
-public struct JoinUserData: Sendable {
+package struct JoinUserData: Sendable {
     /// How user-data is handed to cloud-init.
-    public enum Format: String, Sendable, CaseIterable {
+    package enum Format: String, Sendable, CaseIterable {
         /// One file.
         case plain
         /// One compressed file.
@@ -22,7 +22,7 @@ public struct JoinUserData: Sendable {
     }
 
     /// What else the machine needs, since the user-data does not bring it.
-    public private(set) var warnings: [String] = []
+    package private(set) var warnings: [String] = []
     private let text: String
     private let metaData: String
 
@@ -33,7 +33,7 @@ public struct JoinUserData: Sendable {
     ///   - apt: Makes it a cloud-config that installs the package; otherwise it is a script that downloads nodeup.
     ///   - link: The URL from which the machine fetches its credentials for the store.
     /// - Throws: ``CommandFailure``.
-    public init(for enrollment: Enrollment, apt: AptRepository?, credentialsFrom link: String?) async throws {
+    package init(for enrollment: Enrollment, apt: AptRepository?, credentialsFrom link: String?) async throws {
         try Self.check(link, for: enrollment)
         var nodeups = try await enrollment.nodeups(of: enrollment.generation())
         for index in nodeups.indices where nodeups[index].asset.isInStore { nodeups[index].sources = [] }
@@ -63,7 +63,7 @@ public struct JoinUserData: Sendable {
     /// Refuses a path that cannot be written, before a new join document replaces the earlier one.
     ///
     /// - Throws: ``CommandFailure``.
-    public static func requireWritable(_ path: String, as format: Format) throws {
+    package static func requireWritable(_ path: String, as format: Format) throws {
         let files = FileManager.default
         var directory = URL(fileURLWithPath: path).standardizedFileURL
         if format != .nocloud { directory.deleteLastPathComponent() }
@@ -76,7 +76,7 @@ public struct JoinUserData: Sendable {
     }
 
     /// Writes the file or the directory, whose files only their owner can read.
-    public func write(_ format: Format, to path: String) throws {
+    package func write(_ format: Format, to path: String) throws {
         let bytes = Array(text.utf8)
         guard format == .nocloud else {
             return try PrivateFile(path).write(format == .gzip ? Gzip.compress(bytes) : bytes, isNew: false)

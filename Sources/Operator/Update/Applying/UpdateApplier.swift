@@ -2,7 +2,7 @@
 import CloudObjects
 import Clouds
 package import ClusterAPI
-public import ClusterState
+package import ClusterState
 import Convergence
 import Core
 import Foundation

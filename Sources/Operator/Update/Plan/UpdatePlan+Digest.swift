@@ -10,7 +10,7 @@ extension UpdatePlan {
     /// The SHA-256 of everything that decides what is applied, as 64 hex digits, by which the plan is approved.
     ///
     /// Neither the time nor any private key goes into it, so equal input gives an equal digest.
-    public var digest: String { complete.digest }
+    package var digest: String { complete.digest }
 
     /// Throws unless this is the plan that was approved by its digest.
     func require(digest expected: String) throws {

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-public import CloudObjects
-public import Clouds
+package import CloudObjects
+package import Clouds
 import ClusterAPI
 import ClusterState
 import StateStore
 
 /// The changes that an update would make, and everything that is needed to make them.
-public struct UpdatePlan {
+package struct UpdatePlan {
     /// What would be created, modified or deleted.
-    public package(set) var changes: [PlanEntry]
+    package var changes: [PlanEntry]
     /// The downloads that pass only because the request accepts new digests, each with the reason for doubt.
-    public let acceptedDigests: [String]
+    package let acceptedDigests: [String]
     /// What an operator should know about the add-ons, the releases and the downloads.
     let warnings: [String]
     /// The cluster with all that was found out about it, and the store as it was checked.
@@ -35,7 +35,7 @@ public struct UpdatePlan {
     /// What the cloud had; `nil` if the request leaves it alone.
     package let found: (any CloudSnapshot)?
     /// The account and region that the changes are for; `nil` if the cloud has none.
-    public let location: CloudLocation?
+    package let location: CloudLocation?
     /// The rolling update that is approved together with the changes; `nil` if none follows them.
     var rollout: RolloutPlan?
 
@@ -46,10 +46,10 @@ public struct UpdatePlan {
     var launched: [CloudInventory.Machine] { found?.inventory.machines ?? [] }
 
     /// Whether the cluster already matches its specs.
-    public var isEmpty: Bool { changes.isEmpty }
+    package var isEmpty: Bool { changes.isEmpty }
 
     /// The report, in the same three parts as in kops.
-    public var text: String {
+    package var text: String {
         guard !isEmpty else { return "No changes need to be applied" }
         let parts: [([PlanEntry.Action], String)] = [
             ([.create], "Will create resources:"), ([.modify, .start], "Will modify resources:"),

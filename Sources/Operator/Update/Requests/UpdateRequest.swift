@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package import Clouds
-public import ClusterAPI
-public import ClusterState
+package import ClusterAPI
+package import ClusterState
 import StateStore
 
 /// What an operator asks an update to do.
