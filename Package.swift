@@ -146,7 +146,8 @@ let staticEntryPoint =
 /// What tests need to run commands.
 let commands: [Target.Dependency] =
     [
-        "Addons", "Assets", "Catalogue", "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "Specs", "Keys", "Etcd", "Machines", "Rollout", "Validation", "Update", "Site",
+        "Addons", "Assets", "Catalogue", "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "Specs", "Keys",
+        "Etcd", "Machines", "Rollout", "Validation", "Update", "Site",
         "ClusterState", "Convergence", "Core", "Discovery", "EtcdManager", "EtcdRecords", "Eviction", "HTTP",
         "HostFiles",
         "KopsLite", "KopsTakeover", "KubeAPI", "Monitoring", "NodeAPI", "NodeBuilders", "NodeOS", "NodeTasks", "Nodeup",
@@ -273,68 +274,95 @@ let operatorTargets: [Target] = [
     library(
         "Operator/ClusterState",
         [
-            "Addons", "Assets", "Catalogue", "CloudObjects", "Clouds", "ClusterAPI", "Convergence", "Core", "Discovery",
-            "EtcdRecords", "HTTP", "KubeAPI", "NodeBuilders", "ObjectStores", "PKI", "Platform", "Processes",
-            "SpecTasks", "StateStore", crypto, cryptoExtras, system, yams,
+            "Addons", "Assets", "Catalogue", "CloudObjects", "Clouds", "ClusterAPI", "Convergence", "Core",
+            "EtcdRecords", "HTTP", "KubeAPI", "NodeBuilders", "ObjectStores", "PKI", "Processes", "SpecTasks",
+            "StateStore", system, yams,
         ]
     ),
     library(
         "Operator/Specs",
-        ["Addons", "Assets", "CLinux", "Catalogue", "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "ClusterState", "Convergence", "Core", "Discovery", "EtcdRecords", "Eviction", "HTTP", "HostFiles", "KubeAPI", "NodeAPI", "NodeBuilders", "NodeProtocols", "ObjectStores", "PKI", "Platform", "Processes", "SpecTasks", "StateStore", "Turns", crypto, cryptoExtras, system]
+        ["Assets", "Clouds", "ClusterAPI", "ClusterState", "Convergence", "Core", "StateStore"]
     ),
     library(
         "Operator/Keys",
-        ["Addons", "Assets", "CLinux", "Catalogue", "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "ClusterState", "Convergence", "Core", "Discovery", "EtcdRecords", "Eviction", "HTTP", "HostFiles", "KubeAPI", "NodeAPI", "NodeBuilders", "NodeProtocols", "ObjectStores", "PKI", "Platform", "Processes", "SpecTasks", "StateStore", "Turns", crypto, cryptoExtras, system]
+        [
+            "Clouds", "ClusterAPI", "ClusterState", "Core", "Discovery", "KubeAPI", "NodeAPI", "NodeBuilders", "PKI",
+            "Platform", "Processes", "StateStore", crypto, cryptoExtras,
+        ]
     ),
     library(
         "Operator/Etcd",
-        ["Addons", "Assets", "CLinux", "Catalogue", "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "ClusterState", "Convergence", "Core", "Discovery", "EtcdRecords", "Eviction", "HTTP", "HostFiles", "KubeAPI", "NodeAPI", "NodeBuilders", "NodeProtocols", "ObjectStores", "PKI", "Platform", "Processes", "SpecTasks", "StateStore", "Turns", crypto, cryptoExtras, system]
+        ["ClusterAPI", "ClusterState", "Core", "EtcdRecords", "NodeAPI", "StateStore", crypto, system]
     ),
     library(
         "Operator/Machines",
-        ["Addons", "Assets", "CLinux", "Catalogue", "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "ClusterState", "Convergence", "Core", "Discovery", "Etcd", "EtcdRecords", "Eviction", "HTTP", "HostFiles", "Keys", "KubeAPI", "NodeAPI", "NodeBuilders", "NodeProtocols", "ObjectStores", "PKI", "Platform", "Processes", "SpecTasks", "Specs", "StateStore", "Turns", crypto, cryptoExtras, system],
-        resources: ["UserData/user-data.sh", "UserData/install-nodeup.sh", "UserData/launch.sh", "UserData/read-nodeup.py"].map { .embedInCode($0) }
+        [
+            "Addons", "CloudObjects", "Clouds", "ClusterAPI", "ClusterState", "Core", "Etcd", "EtcdRecords", "Eviction",
+            "HTTP", "Keys", "KubeAPI", "NodeAPI", "NodeBuilders", "ObjectStores", "PKI", "Platform", "StateStore",
+            "Turns",
+        ],
+        resources: [
+            "UserData/user-data.sh", "UserData/install-nodeup.sh", "UserData/launch.sh", "UserData/read-nodeup.py",
+        ].map { .embedInCode($0) }
     ),
     library(
         "Operator/Rollout",
-        ["Addons", "Assets", "CLinux", "Catalogue", "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "ClusterState", "Convergence", "Core", "Discovery", "Etcd", "EtcdRecords", "Eviction", "HTTP", "HostFiles", "Keys", "KubeAPI", "Machines", "NodeAPI", "NodeBuilders", "NodeProtocols", "ObjectStores", "PKI", "Platform", "Processes", "SpecTasks", "Specs", "StateStore", "Turns", crypto, cryptoExtras, system]
+        [
+            "CloudObjects", "Clouds", "ClusterAPI", "ClusterState", "Core", "Etcd", "Eviction", "HTTP", "HostFiles",
+            "KubeAPI", "Machines", "NodeAPI", "NodeBuilders", "StateStore", "Turns", system,
+        ]
     ),
     library(
         "Operator/Validation",
-        ["Addons", "Assets", "CLinux", "Catalogue", "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "ClusterState", "Convergence", "Core", "Discovery", "Etcd", "EtcdRecords", "Eviction", "HTTP", "HostFiles", "Keys", "KubeAPI", "Machines", "NodeAPI", "NodeBuilders", "NodeProtocols", "ObjectStores", "PKI", "Platform", "Processes", "SpecTasks", "Specs", "StateStore", "Turns", crypto, cryptoExtras, system],
+        [
+            "Addons", "Catalogue", "Clouds", "ClusterAPI", "ClusterState", "Core", "Etcd", "EtcdRecords", "Eviction",
+            "HTTP", "Keys", "KubeAPI", "Machines", "NodeAPI", "PKI", "StateStore",
+        ],
         resources: ["Traffic/probe.sh"].map { .embedInCode($0) }
     ),
     library(
         "Operator/Update",
-        ["Addons", "Assets", "CLinux", "Catalogue", "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "ClusterState", "Convergence", "Core", "Discovery", "Etcd", "EtcdRecords", "Eviction", "HTTP", "HostFiles", "Keys", "KubeAPI", "Machines", "NodeAPI", "NodeBuilders", "NodeProtocols", "ObjectStores", "PKI", "Platform", "Processes", "Rollout", "SpecTasks", "Specs", "StateStore", "Turns", "Validation", crypto, cryptoExtras, system]
+        [
+            "Addons", "Assets", "Catalogue", "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "ClusterState",
+            "Convergence", "Core", "Etcd", "EtcdRecords", "Eviction", "HTTP", "Keys", "KubeAPI", "Machines", "NodeAPI",
+            "NodeBuilders", "NodeProtocols", "ObjectStores", "Platform", "Processes", "Rollout", "SpecTasks",
+            "StateStore", "Turns", "Validation", system,
+        ]
     ),
     library(
         "Operator/Site",
-        ["Addons", "Assets", "CLinux", "Catalogue", "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "ClusterState", "Convergence", "Core", "Discovery", "Etcd", "EtcdRecords", "Eviction", "HTTP", "HostFiles", "Keys", "KubeAPI", "Machines", "NodeAPI", "NodeBuilders", "NodeProtocols", "ObjectStores", "PKI", "Platform", "Processes", "Rollout", "SpecTasks", "Specs", "StateStore", "Turns", "Update", "Validation", crypto, cryptoExtras, system],
-        resources: ["Enroll/join.sh", "Enroll/cloud-config.yaml", "Enroll/meta-data.yaml", "Serving/nginx.conf", "Serving/kopslite-store.service", "Serving/kopslite-gateway.service", "Serving/kopslite-gateway.socket"].map { .embedInCode($0) }
+        [
+            "CLinux", "Clouds", "ClusterAPI", "ClusterState", "Core", "Etcd", "EtcdRecords", "HTTP", "Keys", "Machines",
+            "NodeAPI", "NodeProtocols", "ObjectStores", "PKI", "Rollout", "Specs", "StateStore", "Update", system,
+        ],
+        resources: [
+            "Enroll/join.sh", "Enroll/cloud-config.yaml", "Enroll/meta-data.yaml", "Serving/nginx.conf",
+            "Serving/kopslite-store.service", "Serving/kopslite-gateway.service", "Serving/kopslite-gateway.socket",
+        ].map { .embedInCode($0) }
     ),
     library(
         "Operator/KopsTakeover",
         [
-            "Addons", "Assets", "Catalogue", "CloudObjects", "Clouds", "ClusterAPI", "Specs", "Keys", "Etcd", "Machines", "Rollout", "Validation", "Update", "Site",
-            "ClusterState", "Convergence", "Core", "EtcdRecords", "HTTP", "KubeAPI", "NodeBuilders", "ObjectStores",
-            "PKI", "Processes", "StateStore", system,
+            "Addons", "Catalogue", "CloudObjects", "Clouds", "ClusterAPI", "ClusterState", "Convergence", "Core",
+            "Etcd", "EtcdRecords", "HTTP", "Keys", "KubeAPI", "Machines", "NodeBuilders", "ObjectStores", "PKI",
+            "Processes", "Rollout", "Specs", "StateStore", "Update", system,
         ],
         resources: [.embedInCode("freeze.py")]
     ),
     library(
         "Operator/Toolbox",
         [
-            "Addons", "Assets", "Catalogue", "CloudClients", "CloudObjects", "Clouds", "ClusterAPI",
-            "Specs", "Keys", "Etcd", "Machines", "Rollout", "Validation", "Update", "Site", "ClusterState", "Convergence", "Core", "EtcdRecords", "HTTP", "Monitoring",
-            "NodeBuilders", "ObjectStores", "Processes", "StateStore", system,
+            "Addons", "Assets", "Catalogue", "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "ClusterState",
+            "Convergence", "Core", "EtcdRecords", "HTTP", "Monitoring", "NodeBuilders", "ObjectStores", "Processes",
+            "StateStore", "Update", "Validation", system,
         ],
         resources: [.embedInCode("Alerts/alerts.yaml"), .embedInCode("Template/functions.tpl")]
     ),
     program(
         "KopsLite",
         [
-            "CCommit", "CloudObjects", "Clouds", "ClusterAPI", "Specs", "Keys", "Etcd", "Machines", "Rollout", "Validation", "Update", "Site", "ClusterState", "Core",
+            "CCommit", "CloudObjects", "Clouds", "ClusterAPI", "Specs", "Keys", "Etcd", "Machines", "Rollout",
+            "Validation", "Update", "Site", "ClusterState", "Core",
             "EtcdRecords", "KopsTakeover", "KubeAPI", "NodeAPI", "ObjectStores", "PKI", "StateStore", "Toolbox",
             argumentParser, subprocess, system, yams,
         ] + providers,
@@ -407,7 +435,6 @@ let testTargets: [Target] = [
         exclude: (["GCE"] + ticketClouds).map { "\($0)/other-clients" }
     ),
     tests("Operator/Catalogue", commands + ["CommandTesting"], resources: [.copy("Golden")]),
-    tests("Operator/Operations", commands + ["CommandTesting", "TurnTesting"]),
     tests(
         "Protokube",
         [
@@ -420,8 +447,15 @@ let testTargets: [Target] = [
     tests("KopsLite", commands + ["CommandTesting"], resources: [.copy("Golden")]),
 ]
 
+/// These modules are tested through the commands.
+let operatorTests: [Target] = [
+    "ClusterState", "Specs", "SpecTasks", "Keys", "Etcd", "Machines", "Rollout", "Validation", "Update", "Site",
+    "KopsTakeover", "Toolbox",
+].map { tests("Operator/\($0)", commands + ["CommandTesting", "TurnTesting"]) }
+
 /// A plain build would compile the fakes and the simulator, so `make` hides all test code when it builds the programs.
-let testCode = Context.environment["KOPSLITE_PROGRAMS_ONLY"] == "1" ? [] : testTargets + staticEntryPoint
+let testCode =
+    Context.environment["KOPSLITE_PROGRAMS_ONLY"] == "1" ? [] : testTargets + operatorTests + staticEntryPoint
 
 let cloudTargets: [Target] = clouds.flatMap { halves(of: $0.key, embedding: $0.value) } + ticketClouds.map(provider)
 

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import AWSProvider
-import Clouds
 import ClusterAPI
 import ClusterState
 import DigitalOceanProvider

@@ -2,12 +2,12 @@
 import ClusterAPI
 import Core
 import Foundation
-import Operations
 import Testing
 
 @testable import ClusterState
 @testable import CommandTesting
 @testable import KopsLite
+@testable import Specs
 
 @Suite struct EditTests {
     private let edit = "edit ig nodes --name demo.example.com"

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import Foundation
-import Operations
 import StateStore
 import Testing
 
 @testable import ClusterState
 @testable import CommandTesting
+@testable import Etcd
 @testable import EtcdManager
 @testable import EtcdRecords
 @testable import KopsLite

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import Foundation
-import Operations
 import TestSupport
 import Testing
 
+@testable import ClusterState
 @testable import CommandTesting
 @testable import KopsLite
 

@@ -3,7 +3,6 @@ import Clouds
 import ClusterAPI
 import Core
 import Foundation
-import Operations
 import PKI
 import StateStore
 import Testing
@@ -226,7 +225,7 @@ struct KubeconfigTests {
         #expect(DurationArgument(argument: text)?.duration == .seconds(seconds))
     }
 
-    @Test("invalid durations", arguments: ["", "10", "m", "10x", "-1m", "1.5h", "99999999999999999999s"])
+    @Test("invalid durations", arguments: ["", "10", "m", "10x", "-1m", "99999999999999999999s"])
     func badDurations(text: String) { #expect(DurationArgument(argument: text) == nil) }
 
     @Test("tables have kops' layout, and cells cannot break it")

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
 import Foundation
-import Operations
 import Testing
 
 @testable import ClusterState

@@ -2,13 +2,13 @@
 import Clouds
 import ClusterAPI
 import Foundation
-import Operations
 import PKI
 import TestSupport
 import Testing
 
 @testable import ClusterState
 @testable import CommandTesting
+@testable import Etcd
 @testable import EtcdManager
 @testable import EtcdRecords
 @testable import KopsLite

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import Clouds
 import ClusterAPI
-import ClusterOperations
 import ClusterState
 import Core
+import Keys
+import Site
+import Update
 
 /// What a command runs in: the world for its operations, and its own input and output.
 struct CommandContext: Sendable {
@@ -40,7 +42,14 @@ struct CommandContext: Sendable {
         in repository: ClusterRepository,
         isShared choice: Bool? = nil
     ) async throws {
-        try await KeyringCreation.begin(for: declaration, in: repository, isShared: choice, now: world.now, line: console.line, note: console.note)
+        try await KeyringCreation.begin(
+            for: declaration,
+            in: repository,
+            isShared: choice,
+            now: world.now,
+            line: console.line,
+            note: console.note
+        )
     }
 
     /// A request with what its spec leaves to be found; for kops, DNS of the type `Public` is never a mere default.

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
 import ClusterState
-import Core
+import Etcd
 import EtcdRecords
 
 struct EtcdBackupCommand: ContextCommand {

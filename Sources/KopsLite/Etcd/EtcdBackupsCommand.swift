@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
-import ClusterAPI
 import ClusterState
+import Etcd
 import EtcdRecords
+import NodeAPI
 import StateStore
 
 struct EtcdBackupsCommand: ContextCommand {

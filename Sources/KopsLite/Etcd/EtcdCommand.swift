@@ -2,7 +2,7 @@
 import ArgumentParser
 import ClusterAPI
 import ClusterState
-import EtcdRecords
+import Etcd
 import StateStore
 
 struct EtcdCommand: ParsableCommand {

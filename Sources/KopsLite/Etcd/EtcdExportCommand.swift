@@ -2,6 +2,7 @@
 import ArgumentParser
 import ClusterState
 import Core
+import Etcd
 import EtcdRecords
 import Foundation
 

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
-import ClusterOperations
 import ClusterState
+import Etcd
 import EtcdRecords
+import Update
 
 struct EtcdRestoreCommand: ContextCommand {
     static let configuration = CommandConfiguration(

@@ -3,6 +3,7 @@ import ArgumentParser
 import ClusterAPI
 import ClusterState
 import Core
+import Etcd
 import EtcdRecords
 import FoundationEssentials
 import StateStore

@@ -2,7 +2,6 @@
 import ArgumentParser
 import Clouds
 import ClusterState
-import Core
 
 /// What to type in place of the commands that other tools have.
 enum CommandHints {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import ClusterState
+import Specs
 
 /// Whose defaults and shapes of output the commands have; only the CLI knows this.
 enum Dialect: String, Sendable {

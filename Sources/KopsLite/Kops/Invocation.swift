@@ -2,6 +2,8 @@
 import ArgumentParser
 import ClusterState
 import Core
+import NodeAPI
+import Specs
 
 /// A command line as kops' parser reads it, in the words that this program's parser takes.
 struct Invocation {

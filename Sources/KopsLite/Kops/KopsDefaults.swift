@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
-import ClusterState
+import Specs
 
 /// What kops' `create cluster` chooses where the command line is silent.
 ///

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import Clouds
 import ClusterAPI
-import ClusterOperations
-import ClusterState
 import Core
 import NodeAPI
+import Update
 
 /// Documents as kops prints them.
 ///

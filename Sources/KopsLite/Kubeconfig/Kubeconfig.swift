@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-
 import ClusterState
+import DigitalOceanProvider
 import Foundation
 import PKI
+import Rollout
 import Yams
 
 /// A kubeconfig, in which only single fields are changed.

@@ -3,6 +3,7 @@ import ArgumentParser
 import ClusterAPI
 import ClusterState
 import Core
+import Specs
 
 /// The options of `create cluster` for a cloud's project, machine types and firewall.
 struct CloudOptions: ParsableArguments {

@@ -2,8 +2,10 @@
 import ArgumentParser
 import Clouds
 import ClusterAPI
-import ClusterOperations
 import ClusterState
+import Machines
+import Rollout
+import Validation
 
 /// What `delete instance` does before and after it deletes a machine.
 struct DrainOptions: ParsableArguments {

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
 import ClusterAPI
-import ClusterOperations
 import ClusterState
 import Core
 import Foundation
 import NodeAPI
+import Site
 import StateStore
+import Update
 
 struct StateOption: ParsableArguments {
     @Option(help: "The URL of the state store, such as file:///srv/kopslite; defaults to $KOPS_STATE_STORE.")
@@ -124,7 +125,8 @@ struct NameOption: ParsableArguments {
     private func impliedName(in context: CommandContext) -> String? {
         guard context.world.environment["KOPS_STATE_STORE"] == nil,
             !context.arguments.contains(where: { $0.hasPrefix("--state") || $0.hasPrefix("--config") }),
-            let name = context.ownCluster?.name, let path = try? Invocation(context.arguments, in: context.dialect).path,
+            let name = context.ownCluster?.name,
+            let path = try? Invocation(context.arguments, in: context.dialect).path,
             !["create", "delete", "adopt"].contains(where: { path == [$0, "cluster"] })
         else { return nil }
         return name
@@ -191,7 +193,10 @@ struct UrgencyOption: ParsableArguments {
 }
 
 struct SettingsCheckOptions: ParsableArguments {
-    @Flag(name: .customLong("skip-preflight"), help: "Let machines take this generation without asking its programs about their settings first.")
+    @Flag(
+        name: .customLong("skip-preflight"),
+        help: "Let machines take this generation without asking its programs about their settings first."
+    )
     var skipsCheck = false
 
     @Flag(help: "Change the minor release of Kubernetes even if the spec has settings that it is known to refuse.")

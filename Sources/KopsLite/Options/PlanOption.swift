@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
-import Clouds
-import ClusterOperations
 import Core
+import Update
 
 /// Applies a plan by the digest that its dry run has printed.
 struct PlanOption: ParsableArguments {

@@ -3,6 +3,7 @@ import ArgumentParser
 import ClusterAPI
 import ClusterState
 import Core
+import Specs
 
 /// The options of `create cluster` for what runs on the machines, and where it comes from.
 struct SoftwareOptions: ParsableArguments {

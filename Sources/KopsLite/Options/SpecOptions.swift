@@ -2,6 +2,7 @@
 import ArgumentParser
 import ClusterAPI
 import ClusterState
+import Specs
 
 /// The options of `create cluster` that stand for several fields, or for those of its groups.
 struct SpecOptions: ParsableArguments {

@@ -4,6 +4,7 @@ import Clouds
 import ClusterAPI
 import ClusterState
 import Core
+import Specs
 
 /// The options of `create cluster` that shape a network.
 struct TopologyOptions: ParsableArguments {

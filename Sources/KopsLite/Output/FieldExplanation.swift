@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
-import Core
 
 /// What `explain` prints about a field.
 struct FieldExplanation {

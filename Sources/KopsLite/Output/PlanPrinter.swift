@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
 import ClusterAPI
-import ClusterOperations
+import Rollout
+import Update
 
 /// A command that shows a plan.
 protocol PlanningCommand: ContextCommand {

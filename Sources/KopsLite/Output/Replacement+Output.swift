@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import ClusterState
+import Specs
 
 extension Replacement {
     func print(to console: Console, isDryRun: Bool = false) {

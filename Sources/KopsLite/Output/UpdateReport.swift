@@ -2,8 +2,10 @@
 import CloudObjects
 import Clouds
 import ClusterAPI
-import ClusterOperations
 import ClusterState
+import Machines
+import Rollout
+import Update
 
 /// Runs an update and prints its progress as kops does.
 struct UpdateReport {
@@ -98,7 +100,7 @@ struct UpdateReport {
         console.line()
         console.line("Suggestions:")
         for group in cluster.incompleteGroups {
-            console.line(" * add a machine: \(EnrollmentLauncher.command(for: group, of: name))")
+            console.line(" * add a machine: \(cluster.advice.enrolling(into: group))")
         }
         console.line(" * watch the machines: kopslite watch cluster \(name)")
         console.line(" * validate cluster: kopslite validate cluster \(name) --wait 10m")

@@ -2,6 +2,7 @@
 import ClusterAPI
 import ClusterState
 import Core
+import Validation
 
 extension ValidationReport {
     /// Prints the report as kops does.

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
-import CloudObjects
 import Clouds
 import ClusterAPI
-import ClusterOperations
 import ClusterState
+import Machines
+import Rollout
 
 struct GetInstances: ContextCommand {
     static let configuration = CommandConfiguration(

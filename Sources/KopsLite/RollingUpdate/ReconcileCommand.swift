@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
-import ClusterOperations
 import ClusterState
+import Rollout
+import Update
 
 struct ReconcileCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
@@ -54,7 +55,9 @@ struct ReconcileClusterCommand: ContextCommand {
         var options = rollout.options
         options.isCloudOnly = cloudonly
         let cluster = try await ClusterResolver(in: repository).resolvedToUpdate(name)
-        let request = try await context.withFoundSettings(UpdateRequest(repository: repository, cluster: cluster, options: update))
+        let request = try await context.withFoundSettings(
+            UpdateRequest(repository: repository, cluster: cluster, options: update)
+        )
         let reconciliation = try await context.reviewed(request, changes: \Reconciliation.changes) {
             try await Reconciliation(request, options: options, in: context.world)
         }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
 import ClusterAPI
-import ClusterOperations
-import ClusterState
+import Machines
+import Rollout
 
 struct RollingUpdateCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

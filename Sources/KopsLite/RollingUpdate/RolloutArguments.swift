@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
-import ClusterAPI
-import ClusterOperations
+import NodeAPI
+import Rollout
 
 /// The options that `rolling-update`, `reconcile` and `upgrade` share.
 struct RolloutArguments: ParsableArguments {

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import CloudObjects
-import ClusterAPI
-import ClusterOperations
 import ClusterState
+import Rollout
 
 /// Prints the progress of a rolling update, asks the operator, and runs the operator's hooks.
 final class RolloutConsole: RolloutObserver {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
-import ClusterOperations
+import Rollout
 
 extension RolloutPlan {
     /// The table of kops' `rolling-update`.

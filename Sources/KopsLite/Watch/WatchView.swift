@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import Clouds
 import ClusterAPI
-import ClusterOperations
 import ClusterState
 import Core
 import FoundationEssentials
+import Machines
 
 /// What `watch` shows: a row for each machine that is declared or has reported.
 struct WatchView: Equatable {

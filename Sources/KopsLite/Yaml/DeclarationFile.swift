@@ -2,6 +2,7 @@
 import ClusterAPI
 import ClusterState
 import Core
+import Specs
 import StateStore
 
 /// Specs from files, which are checked together so that all problems are reported at once.

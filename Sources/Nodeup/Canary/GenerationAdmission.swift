@@ -133,7 +133,8 @@ struct GenerationAdmission {
 
     /// Why a program refuses the generation's settings; `nil` if none does.
     private func checkSettings() async throws -> Failure? {
-        do { try await SettingsCheck.importImages(of: fresh, after: former, on: run.node) } catch let failure as Failure {
+        do { try await SettingsCheck.importImages(of: fresh, after: former, on: run.node) } catch let failure as Failure
+        {
             Console.error("nodeup: warning: \(failure.chain)")
         }
         let outcome = try await SettingsCheck(of: fresh, after: former, on: run.node, forgets: isAttended).run(

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
+package import ClusterState
 import EtcdRecords
 
 /// The state of an etcd cluster as seen from outside: its members, their machines, and which of them are running.

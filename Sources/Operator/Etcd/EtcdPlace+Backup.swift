@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+package import ClusterState
 import Core
 package import EtcdRecords
 

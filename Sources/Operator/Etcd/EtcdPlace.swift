@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package import ClusterAPI
+import ClusterState
 package import EtcdRecords
 package import StateStore
 

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-import ClusterAPI
+package import ClusterState
 package import EtcdRecords
 import FoundationEssentials
+import NodeAPI
 import StateStore
 
 /// Tells an etcd cluster's machines, through the store, to restore a backup.

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
+package import ClusterState
 import EtcdRecords
 
 /// Members that leave an etcd cluster, one at a time, so that it keeps its quorum.

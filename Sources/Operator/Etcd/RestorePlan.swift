@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
+import ClusterState
 import Core
 import EtcdRecords
 import FoundationEssentials

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
+package import ClusterState
 package import StateStore
 
 /// An operator's secret, which machines receive as a file.

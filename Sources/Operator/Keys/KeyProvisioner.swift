@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package import ClusterAPI
+package import ClusterState
 package import Foundation
 import PKI
 package import StateStore

@@ -1,6 +1,6 @@
+import ClusterAPI
 // SPDX-License-Identifier: Apache-2.0
 package import ClusterState
-import ClusterAPI
 package import Foundation
 
 /// Gives a cluster that is about to be declared its keyring.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import Core
+package import ClusterState
 import StateStore
 
 /// Moves a keyring between an operator's file and the place where operators share it.

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
-import Core
+import ClusterState
 package import PKI
 import StateStore
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import Clouds
 import ClusterAPI
+package import ClusterState
 import PKI
 import StateStore
 

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
+import ClusterState
+import NodeAPI
 package import StateStore
 
 /// The rotation of reader keys. Only new machines get a role's new key: nothing that the old one opens may carry it.

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package import ClusterAPI
+package import ClusterState
 import Core
 package import Foundation
 package import PKI

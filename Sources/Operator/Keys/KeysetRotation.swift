@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import ClusterAPI
+import ClusterState
 import Foundation
 package import PKI
 import StateStore

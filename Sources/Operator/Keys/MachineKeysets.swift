@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package import Clouds
+import ClusterState
 import Foundation
 import NodeBuilders
 import PKI

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+package import ClusterState
 
 /// Machines that have to be replaced to get new keys.
 package struct MachineReplacement {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import ClusterAPI
+import ClusterState
+import NodeAPI
 import StateStore
 
 /// The file of the keyring that is kept offline, which cannot derive a new key of the operators and has to be given it.

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
-package import ClusterOperations
 package import ClusterState
 import Core
+package import Specs
 import StateStore
+package import Update
 
 /// What an operator has said about a takeover.
 package struct TakeoverOptions: Sendable {

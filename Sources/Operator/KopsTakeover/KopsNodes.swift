@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import Clouds
 import ClusterAPI
-import ClusterOperations
 import Core
 import KubeAPI
+import Machines
 
 /// The Nodes of a cluster that kops runs, beside its machines.
 struct KopsNodes {

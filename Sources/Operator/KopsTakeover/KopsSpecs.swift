@@ -5,6 +5,7 @@ import ClusterState
 import Core
 import KubeAPI
 import NodeBuilders
+import Specs
 
 /// The specs with which kopslite runs a cluster as kops has run it.
 struct KopsSpecs {

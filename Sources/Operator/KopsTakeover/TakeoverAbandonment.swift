@@ -4,6 +4,7 @@ import ClusterAPI
 import ClusterState
 import Core
 import Foundation
+import Keys
 import StateStore
 
 /// Gives a cluster back to kops, from any step before the commit.

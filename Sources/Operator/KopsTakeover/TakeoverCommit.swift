@@ -2,10 +2,10 @@
 import CloudObjects
 import Clouds
 import ClusterAPI
-import ClusterOperations
 import ClusterState
 import Core
 import StateStore
+import Update
 
 /// The point of no return: hands the add-ons and the rest of the cloud over, and deletes what only kops has needed.
 struct TakeoverCommit {
@@ -59,7 +59,7 @@ struct TakeoverCommit {
             try await folder.store.remove(folder["config"].key, when: .always)
         }
         try await journal.renewing {
-            try await UpdateApplier(of: Self.plan(of: name, in: repository, world), progress: progress).apply()
+            _ = try await UpdateApplier(of: Self.plan(of: name, in: repository, world), progress: progress).apply()
         }
         progress("deleting kops' controllers")
         try await journal.wait("kops' controllers could not be deleted", within: .seconds(300)) {

@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
-import ClusterOperations
 import ClusterState
 import Core
+import Etcd
 import EtcdRecords
 import Foundation
 import PKI
 import Processes
 import StateStore
 import SystemPackage
+import Update
 
 /// Writes what a cluster has had under kops into our store: first its specs and keys, and later a snapshot of etcd.
 struct TakeoverImport: Sendable {

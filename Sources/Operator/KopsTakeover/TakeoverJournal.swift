@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
-import ClusterOperations
 import ClusterState
 import Core
 import FoundationEssentials
 import HTTP
 import KubeAPI
 import PKI
+import Rollout
 import StateStore
 
 /// Records the steps of a takeover under the lease of rolling updates, so that one operator at a time works on the cluster.

@@ -3,12 +3,12 @@ import Catalogue
 import CloudObjects
 import Clouds
 import ClusterAPI
-import ClusterOperations
 import ClusterState
 import Core
 import KubeAPI
 import PKI
 import StateStore
+import Update
 
 /// Looks for all that stands in the way of a takeover, and changes nothing.
 struct TakeoverPlanner {
@@ -90,7 +90,7 @@ struct TakeoverPlanner {
         guard let cluster = try Declaration(of: kops.name, importing: specs.documents).cluster else { return }
         let site = try TakeoverSite(of: cluster, in: repository, world)
         await noting {
-            plan.rehearsal = try await Rehearsal(
+            plan.rehearsal = try await SnapshotTest(
                 kops: $0.kops,
                 cluster: cluster,
                 binaries: $0.options.etcdBinaries,

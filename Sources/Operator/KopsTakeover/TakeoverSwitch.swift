@@ -2,13 +2,13 @@
 import CloudObjects
 import Clouds
 import ClusterAPI
-import ClusterOperations
 import ClusterState
 import Core
 import EtcdRecords
 import Foundation
 import KubeAPI
 import StateStore
+import Update
 
 /// Replaces kops' control planes with ours, one recorded step after the other.
 struct TakeoverSwitch {

@@ -3,6 +3,7 @@ import Clouds
 import ClusterAPI
 import ClusterState
 import Core
+import Etcd
 import EtcdRecords
 import Foundation
 import KubeAPI

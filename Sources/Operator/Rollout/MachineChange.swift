@@ -2,9 +2,7 @@
 import CloudObjects
 import Clouds
 import ClusterAPI
-import Core
 import NodeBuilders
-import Turns
 
 /// What it takes to bring one machine up to date, and why.
 struct MachineChange: Sendable, Equatable {

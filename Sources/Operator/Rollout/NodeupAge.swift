@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import Core
-import Turns
 
 /// How a machine's nodeup compares with that of a generation.
 enum NodeupAge {

@@ -5,9 +5,8 @@ import ClusterAPI
 import ClusterState
 import Core
 import HostFiles
+import Machines
 import NodeBuilders
-import NodeProtocols
-import Processes
 import StateStore
 import SystemPackage
 
@@ -35,7 +34,8 @@ struct PublishedMachines: Sendable {
         let launcher = cluster.launcher
         let groups = try await launcher.groups(of: name, in: cloud)
         // Without groups, the whole inventory is read, since that refuses the cluster of another store.
-        let launched = target.cluster.launching.launchesSuccessors ? groups.machines : try await cloud.inventory(of: name).machines
+        let launched =
+            cluster.launching.launchesSuccessors ? groups.machines : try await cloud.inventory(of: name).machines
         cluster = cluster.preferring(launched.map(\.name)).naming(launched)
         let objects = try await generation.objects()
         cluster.foundArchitectures = try RolloutTarget.configs(of: cluster, in: objects).mapValues(

@@ -4,6 +4,7 @@ import Clouds
 package import ClusterAPI
 package import ClusterState
 import Core
+import Machines
 import StateStore
 
 /// Brings a cluster's machines to its published generation: control planes first and one at a time, then the workers.

@@ -3,7 +3,7 @@ import CloudObjects
 import Clouds
 import ClusterAPI
 import ClusterState
-import Core
+import Machines
 
 /// What a run knows of groups that launch machines by themselves; the next run finds it out again.
 struct SuccessorTracker {
@@ -54,7 +54,7 @@ extension Rollout {
 
     /// Waits until a group has all its machines, and those that the plan has not seen, or has seen on trial, serve.
     func settle(_ group: RolloutPlan.Group) async throws {
-        guard published.launching.launchesSuccessors else { return }
+        guard update.cluster.launching.launchesSuccessors else { return }
         guard group.cost == .replace || !group.spares.isEmpty || !departed(from: group).isEmpty else { return }
         let unproven = group.machines.filter { !$0.isProven && !$0.needsUpdate }
         // A cordoned machine waits for nobody's health, so it would be deleted beside a successor that has died.

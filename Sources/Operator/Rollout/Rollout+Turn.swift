@@ -6,13 +6,14 @@ import ClusterState
 import Core
 import Eviction
 import KubeAPI
+import Machines
 
 /// What happens to machines when it is their turn.
 extension Rollout {
     /// Updates a machine, and ends once it or its successor is in service; the rest of its trial may follow.
     func turn(of machine: RolloutPlan.Machine, in lane: Int, maySurge: Bool) -> RolloutStep {
         let (elapsed, isLaunched) = (update.world.stopwatch(), machine.successor != nil)
-        let isLeftToGroup = machine.cost == .replace && published.launching.launchesSuccessors
+        let isLeftToGroup = machine.cost == .replace && update.cluster.launching.launchesSuccessors
         var machine = machine
         if maySurge, machine.cost == .replace { machine.successor = machine.twin }
         if isLeftToGroup { machine.successor = "" }
@@ -171,7 +172,7 @@ extension Rollout {
 
     private func begin(_ machine: RolloutPlan.Machine) async throws {
         var turn = RolloutRecord.Turn()
-        if published.launching.launchesSuccessors { (turn.group, turn.address) = (machine.group, machine.address) }
+        if update.cluster.launching.launchesSuccessors { (turn.group, turn.address) = (machine.group, machine.address) }
         try await lease.change { $0.turns[machine.name] = $0.turns[machine.name] ?? turn }
         try await observer.willUpdate(machine)
         // A hook may have outlasted the lease.
@@ -258,7 +259,7 @@ extension Rollout {
     /// Runs nodeup as an operator would, in a unit of its own so that it outlives this process.
     private func apply(on machine: RolloutPlan.Machine) async {
         // Other machines find the generation by their timer.
-        guard published.launching.entersMachines else { return }
+        guard update.cluster.launching.entersMachines else { return }
         observer.progress("applying generation \(published.target.generation) on \(machine.name)")
         let command = ["systemd-run", "--no-block", "--collect", "--property=LimitCORE=0", "nodeup", "apply"]
         if await watch.execute(command, on: machine.name) { return }

@@ -4,13 +4,14 @@ import Clouds
 import ClusterAPI
 import ClusterState
 import Core
+import Machines
 import NodeBuilders
 import Turns
 
 /// One run of a rolling update.
 ///
 /// Each step is recorded before it is taken and can be repeated, so a run may end anywhere.
-final class Rollout {
+package final class Rollout {
     let update: RollingUpdate
     let lease: RolloutLease
     let observer: any RolloutObserver

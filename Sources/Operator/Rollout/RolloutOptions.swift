@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package import ClusterAPI
 import ClusterState
+import Machines
 
 /// Which machines a rolling update covers, and how long it waits for them.
 package struct RolloutOptions: Sendable {
@@ -17,7 +18,7 @@ package struct RolloutOptions: Sendable {
     /// Whether to add and remove workers until each group has its size.
     package var resizes = false
     /// How long pods may take to leave a node.
-    package var drainTimeout = Duration.seconds(900)
+    package var drainTimeout = NodeDrain.timeout
     /// How long a machine may take to become ready.
     package var validationTimeout = Duration.seconds(900)
     /// How long to wait between a drain and the update of the machine.
@@ -35,7 +36,7 @@ package struct RolloutOptions: Sendable {
     package func command(for cluster: String) -> String { words(for: cluster, confirming: ["--yes"]) }
 
     /// The command that shows what that one would do.
-    func preview(for cluster: String) -> String { words(for: cluster, confirming: []) }
+    package func preview(for cluster: String) -> String { words(for: cluster, confirming: []) }
 
     private func words(for cluster: String, confirming: [String]) -> String {
         let filters = ["--instance-group": groups, "--instance-group-roles": roles.map(\.rawValue)]

@@ -2,6 +2,7 @@
 package import CloudObjects
 package import ClusterAPI
 import Core
+package import Machines
 
 /// What a rolling update will do to each instance group.
 package struct RolloutPlan: Sendable {
@@ -66,9 +67,9 @@ package struct RolloutPlan: Sendable {
         /// The workers to drain and delete.
         package internal(set) var surplus: [String] = []
         /// The successors from an earlier run that are outdated themselves, or no longer needed.
-        var spares: [String] = []
+        package var spares: [String] = []
         /// The instances in its warm pool to delete, so that none of them becomes a successor.
-        var outdatedWarmed: [String] = []
+        package var outdatedWarmed: [String] = []
         /// How many of the machines have a Node; `nil` if Kubernetes was not asked.
         package internal(set) var nodes: Int?
         /// How many machines at a time may get a successor before they are drained.
@@ -93,16 +94,16 @@ package struct RolloutPlan: Sendable {
     /// The machines that rule it out.
     package let outdatedAgents: OutdatedAgents
     /// The rule for the machines that it deletes, and what that has found when the plan was made.
-    private(set) var deletionGuard: DeletionGuard?
+    package private(set) var deletionGuard: DeletionGuard?
     package private(set) var deletionWarnings: [String] = []
     package internal(set) var warnings: [String] = []
 
     /// The machines whose disks are lost.
-    var doomed: [String] {
+    package var doomed: [String] {
         groups.flatMap { $0.machines.filter { $0.cost == .replace }.map(\.name) + $0.surplus + $0.spares }
     }
 
-    mutating func submit(to rule: DeletionGuard) async throws {
+    package mutating func submit(to rule: DeletionGuard) async throws {
         deletionWarnings = try await rule.warnings()
         deletionGuard = rule
     }

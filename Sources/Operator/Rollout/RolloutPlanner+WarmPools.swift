@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-import Clouds
+package import Clouds
 import ClusterAPI
+import Machines
 
 extension RolloutPlanner {
     /// Looks for the instances in warm pools, which costs no call unless a group has one.
-    mutating func findWarmed(in cloud: any Cloud) async throws {
+    package mutating func findWarmed(in cloud: any Cloud) async throws {
         let cluster = target.cluster
         guard cluster.groups.contains(where: { WarmPool(of: $0.spec, in: cluster.cluster.spec) != nil })
         else { return }

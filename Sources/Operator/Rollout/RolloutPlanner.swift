@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import CloudObjects
-import Clouds
+package import Clouds
 import ClusterAPI
-import ClusterState
+package import ClusterState
 import Core
 import KubeAPI
+import Machines
 import NodeBuilders
 import StateStore
 
@@ -25,7 +26,7 @@ package struct RolloutPlanner {
     private var launching: Launching { target.cluster.launching }
 
     /// Reads what machines report, and the generations that they run.
-    init(
+    package init(
         target: RolloutTarget,
         options: RolloutOptions,
         launched: [CloudInventory.Machine],
@@ -64,7 +65,7 @@ package struct RolloutPlanner {
         }
     }
 
-    func plan() throws -> RolloutPlan {
+    package func plan() throws -> RolloutPlan {
         let selected: [RolloutPlan.Group] = try options.select(from: target.cluster).map(plan)
         let groups = selected.filter { !isSpared($0) }
         let spared = selected.filter(isSpared).map {
@@ -275,11 +276,12 @@ package struct RolloutPlanner {
         }
         let isAnnotated = nodes?[machine]?["metadata"]?["annotations"]?[NodeDrain.needsUpdate]?.string != .none
         // The Node outlives its machine, and loses the annotation when the new one is ready.
-        return isAnnotated && record?.turns[machine] == nil ? "its Node has the annotation \(NodeDrain.needsUpdate)" : nil
+        return isAnnotated && record?.turns[machine] == nil
+            ? "its Node has the annotation \(NodeDrain.needsUpdate)" : nil
     }
 }
 
 extension InstanceRole {
     /// The agents that report on a machine.
-    var agents: [String] { self == .controlPlane ? ["nodeup", "protokube"] : ["nodeup"] }
+    package var agents: [String] { self == .controlPlane ? ["nodeup", "protokube"] : ["nodeup"] }
 }

@@ -1,26 +1,32 @@
 // SPDX-License-Identifier: Apache-2.0
-import Clouds
-import ClusterAPI
+package import Clouds
+package import ClusterAPI
 import ClusterState
 import Core
 import Foundation
+import Machines
 import StateStore
 
 /// What a rolling update brings machines to.
-struct RolloutTarget: Sendable {
+package struct RolloutTarget: Sendable {
     let cluster: ResolvedCluster
     /// The number of the generation; for one that is not published yet, any higher than the current one.
     let generation: Int
     /// By instance group.
     let configs: [String: NodeConfig]
     /// What each group launches its machines from; empty unless the groups do that by themselves.
-    var groupDigests: [String: LaunchDigest] = [:]
+    package var groupDigests: [String: LaunchDigest] = [:]
     /// Whether machines take it by themselves even if it costs a drain.
-    var isUrgent = false
+    package var isUrgent = false
     let machines: [DesiredMachine]
     private let machineDigests: [String: LaunchDigest]
 
-    init(cluster: ResolvedCluster, generation: Int, objects: [String: [UInt8]], machines: [DesiredMachine]) throws {
+    package init(
+        cluster: ResolvedCluster,
+        generation: Int,
+        objects: [String: [UInt8]],
+        machines: [DesiredMachine]
+    ) throws {
         self.cluster = cluster
         self.generation = generation
         configs = try Self.configs(of: cluster, in: objects)

@@ -4,9 +4,9 @@ import Clouds
 import ClusterAPI
 import ClusterState
 import Core
-import EtcdRecords
+import Etcd
 import KubeAPI
-import NodeBuilders
+import Machines
 import StateStore
 import Turns
 

@@ -3,10 +3,10 @@ import Clouds
 import ClusterAPI
 import ClusterState
 import Core
-import Eviction
 import FoundationEssentials
 import HTTP
 import KubeAPI
+import Machines
 import NodeBuilders
 import StateStore
 

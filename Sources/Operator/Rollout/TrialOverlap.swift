@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import CloudObjects
-import ClusterAPI
 import ClusterState
-import Core
+import Machines
+import NodeAPI
 
 /// Lets a worker's trial go on beside the next drain in its lane, which unlike a deletion can be taken back.
 final class TrialOverlap {

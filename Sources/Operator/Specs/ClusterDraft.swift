@@ -2,6 +2,7 @@
 import Assets
 import Clouds
 package import ClusterAPI
+package import ClusterState
 package import Core
 
 /// The specs that `create cluster` writes.

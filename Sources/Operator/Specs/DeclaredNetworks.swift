@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
+package import ClusterState
 package import Core
 
 /// The networks that the clusters of a store have taken.

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package import ClusterAPI
+import ClusterState
 import Core
 
 /// Sets or removes one field of a spec, as kops' `--set` and `--unset` do.
@@ -211,13 +212,5 @@ package struct FieldEdit: Sendable {
 
     private func failure(_ place: SpecPath, _ message: String, remedy: String) -> CommandFailure {
         CommandFailure(SpecProblem(place, message, remedy: remedy).description)
-    }
-}
-
-extension Bool {
-    /// Reads what Go's `strconv.ParseBool` does.
-    package init?(spelledInGo text: String) {
-        self = ["1", "t", "T", "true", "True", "TRUE"].contains(text)
-        guard self || ["0", "f", "F", "false", "False", "FALSE"].contains(text) else { return nil }
     }
 }

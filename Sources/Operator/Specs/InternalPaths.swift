@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import ClusterState
 
 /// The fields that have another path in kops' internal API, which its `--set` takes, than in its files.
 ///

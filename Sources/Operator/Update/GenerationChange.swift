@@ -4,6 +4,7 @@ import ClusterAPI
 import ClusterState
 import Convergence
 import Foundation
+import Keys
 import StateStore
 
 /// How the next generation differs from the current one.

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-import CloudObjects
 import Clouds
 import ClusterAPI
 package import ClusterState
+import Machines
+package import Rollout
 import StateStore
+import Validation
 
 /// An update followed by a rolling update, so that workers never run ahead of the control plane.
 package struct Reconciliation {
@@ -54,7 +56,9 @@ package struct Reconciliation {
         observer: any RolloutObserver,
         progress: @escaping @Sendable (String) -> Void
     ) async throws -> RollingUpdate.Outcome {
-        let (name, repository, world) = (changes.request.cluster.name, changes.request.repository, changes.context.world)
+        let (name, repository, world) = (
+            changes.request.cluster.name, changes.request.repository, changes.context.world
+        )
         try await RollingUpdate.refuseOther(of: name, in: repository, world, note: progress)
         try await rollout.deletionGuard?.require(awaitingAPI: rollout.unfinished == nil, progress: progress)
         var applier = UpdateApplier(of: changes, progress: progress)

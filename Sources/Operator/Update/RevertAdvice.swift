@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
-import ClusterState
-import Core
+package import ClusterState
 import StateStore
 
 /// Takes the advice to revert out of a report if that revert would be refused; machines give it without knowing.

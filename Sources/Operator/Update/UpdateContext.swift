@@ -4,6 +4,7 @@ import ClusterAPI
 import ClusterState
 import Foundation
 import Keys
+import Machines
 import StateStore
 
 /// What the parts of one update work on.

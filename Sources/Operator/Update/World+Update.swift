@@ -2,6 +2,7 @@
 import Clouds
 import ClusterAPI
 import ClusterState
+import Machines
 
 extension World {
     /// The cloud for an update.

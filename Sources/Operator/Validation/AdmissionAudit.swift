@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import Clouds
-import ClusterAPI
 import ClusterState
 import Core
+import NodeAPI
 import StateStore
 
 /// The part of a ``StoreAudit`` for the requests and answers by which autoscaled workers get their keys.

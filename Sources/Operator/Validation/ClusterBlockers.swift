@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import ClusterAPI
 import ClusterState
 import Core
 import KubeAPI

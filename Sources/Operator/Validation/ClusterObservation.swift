@@ -4,9 +4,11 @@ import Clouds
 import ClusterAPI
 import ClusterState
 import Core
+import Etcd
 import EtcdRecords
 import FoundationEssentials
 import KubeAPI
+import Machines
 import StateStore
 
 /// Everything `validate` needs to know, read once.

@@ -4,7 +4,7 @@ import ClusterAPI
 import ClusterState
 import Core
 import FoundationEssentials
-import NodeBuilders
+import Machines
 
 extension ClusterValidation {
     /// Agents that have failed, are retrying or have stopped reporting, and unreadable reports.
@@ -24,7 +24,8 @@ extension ClusterValidation {
                 message: "the report cannot be read, or was not written with the machine's key"
             )
         }
-        return failed.map { Self.row(of: $0, "failed") } + silentAgents() + speechlessMachines() + outdatedAgents() + damaged
+        return failed.map { Self.row(of: $0, "failed") } + silentAgents() + speechlessMachines() + outdatedAgents()
+            + damaged
     }
 
     /// A file repository can still supply them.

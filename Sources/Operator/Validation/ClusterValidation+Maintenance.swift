@@ -5,6 +5,7 @@ import ClusterState
 import Core
 import Foundation
 import KubeAPI
+import Machines
 
 extension ClusterValidation {
     func rebootWarnings() -> [ValidationReport.Problem] {
@@ -31,7 +32,7 @@ extension ClusterValidation {
             else { return nil }
             let next =
                 cluster.launching.providesMachines
-                ? "kopslite update cluster \(cluster.name) --yes" : EnrollmentLauncher.command(for: group, of: cluster.name)
+                ? "kopslite update cluster \(cluster.name) --yes" : cluster.advice.enrolling(into: group)
             let commands = "kopslite delete instance \(name) --name \(cluster.name), and then \(next)"
             return .init(
                 kind: "Repair",

@@ -2,6 +2,7 @@
 import ClusterAPI
 import ClusterState
 import Core
+import Machines
 
 extension ClusterValidation {
     /// Components that the ``VersionPolicy`` does not allow beside the newest API server.

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import ClusterState
-import Core
 import Eviction
 import KubeAPI
+import Machines
 
 extension ClusterValidation {
     /// Workloads and static pods that should exist but do not, and what keeps the cluster's DNS from being dependable.

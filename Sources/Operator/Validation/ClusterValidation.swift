@@ -2,9 +2,10 @@
 import Clouds
 import ClusterAPI
 import ClusterState
-import Core
+import Etcd
 import EtcdRecords
 import KubeAPI
+import Machines
 
 /// Decides whether a cluster works, based on an observation.
 ///

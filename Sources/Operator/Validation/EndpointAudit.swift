@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import Clouds
-import ClusterAPI
 import ClusterState
+import NodeAPI
 import StateStore
 
 /// The part of a ``StoreAudit`` for the addresses at which workers reach the API servers.

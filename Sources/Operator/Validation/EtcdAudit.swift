@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import ClusterAPI
-import ClusterState
 import Core
+import Etcd
 import EtcdRecords
 import StateStore
 

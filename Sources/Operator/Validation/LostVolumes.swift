@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterState
 import Core
-import Eviction
 import KubeAPI
 import NodeAPI
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import Clouds
-import ClusterAPI
 import ClusterState
 import Core
 import KubeAPI
+import NodeAPI
 
 /// A node as `validate` sees it.
 struct ObservedNode {

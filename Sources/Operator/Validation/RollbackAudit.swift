@@ -2,7 +2,6 @@
 import Clouds
 import ClusterAPI
 import ClusterState
-import Core
 import EtcdRecords
 import Foundation
 import StateStore

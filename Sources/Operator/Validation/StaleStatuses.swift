@@ -6,6 +6,7 @@ import Core
 import Eviction
 import FoundationEssentials
 import KubeAPI
+import Machines
 
 /// Finds pods and endpoints that the API still shows as they were before a reboot, a restore or a recovery.
 struct StaleStatuses: Sendable {

@@ -2,8 +2,9 @@
 package import ClusterAPI
 package import ClusterState
 import Core
-import EtcdRecords
+import Etcd
 import Foundation
+import Machines
 import PKI
 import StateStore
 

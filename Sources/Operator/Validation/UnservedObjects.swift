@@ -6,6 +6,7 @@ import ClusterState
 import Core
 import Foundation
 import KubeAPI
+import Machines
 import StateStore
 
 /// Finds the policies that nothing enforces, and the LoadBalancers and claims that nothing serves.

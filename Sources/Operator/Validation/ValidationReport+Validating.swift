@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package import ClusterAPI
 package import ClusterState
-import Core
+import Keys
 import StateStore
 
 extension ValidationReport {

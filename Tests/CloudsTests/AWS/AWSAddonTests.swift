@@ -4,13 +4,13 @@ import Core
 import Foundation
 import HTTP
 import NodeTesting
-import Operations
 import StateStore
 import TestSupport
 import Testing
 
 @testable import AWSMachine
 @testable import AWSProvider
+@testable import ClusterState
 @testable import CommandTesting
 @testable import KopsLite
 

@@ -3,12 +3,12 @@ import Clouds
 import Core
 import HTTP
 import ObjectStores
-import Operations
 import Synchronization
 import Testing
 
 @testable import AWSMachine
 @testable import AWSProvider
+@testable import ClusterState
 @testable import CommandTesting
 @testable import KopsLite
 @testable import Toolbox

@@ -2,7 +2,6 @@
 import AWSMachine
 import Core
 import Discovery
-import Operations
 import Platform
 import TestSupport
 import Testing
@@ -10,6 +9,7 @@ import Testing
 @testable import AWSProvider
 @testable import ClusterState
 @testable import CommandTesting
+@testable import Keys
 
 /// The names that control planes keep in Route 53.
 struct AWSDNSTests {

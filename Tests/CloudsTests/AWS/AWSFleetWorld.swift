@@ -3,7 +3,6 @@ import Clouds
 import ClusterAPI
 import Foundation
 import HTTP
-import Operations
 import StateStore
 import Synchronization
 import Testing
@@ -11,6 +10,7 @@ import Testing
 @testable import AWSProvider
 @testable import ClusterState
 @testable import CommandTesting
+@testable import Etcd
 @testable import KopsLite
 
 /// A world in which moto's autoscaling groups launch and terminate the machines of a ``Fleet``.

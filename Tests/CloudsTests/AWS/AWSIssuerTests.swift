@@ -3,7 +3,6 @@ import ClusterAPI
 import Core
 import Foundation
 import HTTP
-import Operations
 import PKI
 import StateStore
 import TestSupport
@@ -14,6 +13,7 @@ import Testing
 @testable import Clouds
 @testable import ClusterState
 @testable import CommandTesting
+@testable import Keys
 
 /// Discovery stores and their providers in IAM, against moto.
 @Suite(.tier(.aws))

@@ -2,7 +2,6 @@
 import CloudObjects
 import ClusterAPI
 import Core
-import Operations
 import Platform
 import TestSupport
 import Testing

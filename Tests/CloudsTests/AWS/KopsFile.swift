@@ -3,7 +3,6 @@ import ClusterAPI
 import Core
 import Foundation
 import HTTP
-import Operations
 import StateStore
 import Testing
 

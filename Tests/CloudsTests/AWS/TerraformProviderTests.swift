@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import AWSProvider
 import Core
-import Operations
 import Testing
 
 @testable import ClusterAPI
+@testable import ClusterState
 @testable import CommandTesting
 
 /// The spec's arguments for Terraform's provider.

@@ -3,7 +3,6 @@ import Clouds
 import ClusterAPI
 import Foundation
 import HTTP
-import Operations
 import StateStore
 import Synchronization
 import Testing

@@ -6,13 +6,13 @@ import Foundation
 import HTTP
 import NodeTesting
 import ObjectStores
-import Operations
 import StateStore
 import TestSupport
 import Testing
 
 @testable import CloudClients
 @testable import CloudObjects
+@testable import ClusterState
 @testable import CommandTesting
 @testable import DigitalOceanProvider
 

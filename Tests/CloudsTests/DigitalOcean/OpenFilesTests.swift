@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
-import Operations
 import Testing
 
+@testable import ClusterState
 @testable import CommandTesting
 @testable import KopsLite
 

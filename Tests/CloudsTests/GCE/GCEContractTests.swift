@@ -7,12 +7,12 @@ import Foundation
 import HTTP
 import NodeTesting
 import ObjectStores
-import Operations
 import StateStore
 import TestSupport
 import Testing
 
 @testable import CloudObjects
+@testable import ClusterState
 @testable import CommandTesting
 @testable import GCEMachine
 @testable import GCEProvider

@@ -6,13 +6,13 @@ import Core
 import Foundation
 import HTTP
 import ObjectStores
-import Operations
 import Platform
 import StateStore
 import TestSupport
 import Testing
 
 @testable import CloudObjects
+@testable import ClusterState
 @testable import CommandTesting
 @testable import GCEMachine
 @testable import GCEProvider

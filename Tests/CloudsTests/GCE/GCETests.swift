@@ -7,7 +7,6 @@ import Foundation
 import HTTP
 import NodeTesting
 import ObjectStores
-import Operations
 import StateStore
 import Subprocess
 import SystemPackage
@@ -15,6 +14,7 @@ import TestSupport
 import Testing
 
 @testable import CloudObjects
+@testable import ClusterState
 @testable import CommandTesting
 @testable import GCEMachine
 @testable import GCEProvider

@@ -2,9 +2,9 @@
 import Clouds
 import ClusterAPI
 import Core
-import Operations
 
 @testable import CloudObjects
+@testable import ClusterState
 @testable import CommandTesting
 @testable import OpenStackProvider
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import Core
-import Operations
 
 @testable import Catalogue
 @testable import ClusterState
@@ -79,7 +78,7 @@ struct AddonExamples {
     private func entry(of field: SurfaceTests.Field) -> CatalogueEntry? {
         Catalogue.standard.entries.first { entry in
             let isRefused =
-                entry.field == "clusterAutoscaler" && cloud.facts.launching != .byGroups
+                entry.field == "clusterAutoscaler" && cloud.facts.launching.way != .byGroups
                 || entry.name == "kindnet" && cloud.facts.podRouting == .tunnel && cloud.name != "aws"
             return field.name.hasPrefix(entry.field + ".") && entry.suits(cloud: cloud.name) && !isRefused
         }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-import Operations
 import Testing
 
 @testable import ClusterAPI
+@testable import ClusterState
 @testable import CommandTesting
 @testable import KopsLite
 @testable import NodeAPI
@@ -44,7 +44,7 @@ struct CloudReferenceTests {
     }
 
     private func launcher(of facts: CloudFacts) -> String {
-        switch facts.launching {
+        switch facts.launching.way {
         case .onThisHost: "`update`, on this host"
         case .byGroups: "the cloud's groups"
         case .withTickets: "`update`, with a [ticket](../start/glossary.md#ticket)"

@@ -3,17 +3,17 @@ import Catalogue
 import CloudObjects
 import Core
 import Foundation
-import Operations
 
 @testable import AWSMachine
 @testable import AWSProvider
 @testable import Assets
 @testable import Clouds
 @testable import ClusterAPI
-@testable import ClusterOperations
 @testable import ClusterState
 @testable import CommandTesting
+@testable import Machines
 @testable import NodeAPI
+@testable import Update
 
 /// Everything that machines and the cloud get from a cluster's specs, found without any server.
 struct ClusterOutput {
@@ -59,7 +59,7 @@ struct ClusterOutput {
                 + resources(resolved, resolved.groups.reduce(into: [:]) { $0[$1.metadata.name] = userData(of: $1) })
         }
         lines.append("\(resolved.networkCIDR)")
-        return lines + (resolved.facts.launching == .byEnrollment ? resolved.incompleteGroups : localObjects())
+        return lines + (resolved.facts.launching.way == .byEnrollment ? resolved.incompleteGroups : localObjects())
     }
 
     /// Terraform's file without any resource.

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import Clouds
 import Core
-import Operations
 import Testing
 
 @testable import AWSProvider
 @testable import ClusterAPI
+@testable import ClusterState
 @testable import CommandTesting
 
 /// Settings that many files for kops have, on the model.

@@ -2,14 +2,14 @@
 import CloudObjects
 import Clouds
 import Core
-import Operations
 import Testing
 
 @testable import AWSProvider
 @testable import ClusterAPI
-@testable import ClusterOperations
 @testable import ClusterState
 @testable import CommandTesting
+@testable import Rollout
+@testable import Update
 
 /// `spec.allowSchedulingOnControlPlanes`, on the model.
 struct ControlPlaneSchedulingTests {

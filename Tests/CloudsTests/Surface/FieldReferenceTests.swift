@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
-import Operations
 import TestSupport
 import Testing
 
 @testable import ClusterAPI
+@testable import ClusterState
 @testable import CommandTesting
 @testable import KopsLite
 @testable import NodeAPI

@@ -2,11 +2,11 @@
 import CloudObjects
 import Core
 import HTTP
-import Operations
 import Testing
 
 @testable import Clouds
 @testable import ClusterAPI
+@testable import ClusterState
 @testable import CommandTesting
 @testable import GCEMachine
 @testable import KopsLite

@@ -3,7 +3,6 @@ import Assets
 import ClusterAPI
 import Core
 import NodeTesting
-import Operations
 import StateStore
 import TestSupport
 import Testing

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import Core
-import Operations
 
+@testable import ClusterState
 @testable import CommandTesting
 
 /// Well-formed values for ``SurfaceTests``, what they need beside them, and the fields that it cannot prove.

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
 import Foundation
+import MetalProvider
 import NodeTesting
-import Operations
 import TestSupport
 import Testing
 
 @testable import ClusterAPI
+@testable import ClusterState
 @testable import CommandTesting
 @testable import KopsLite
 @testable import NodeAPI

@@ -3,13 +3,12 @@ import Clouds
 import ClusterAPI
 import Core
 import Foundation
-import Operations
 import StateStore
 
 @testable import CloudObjects
-@testable import ClusterOperations
 @testable import ClusterState
 @testable import CommandTesting
+@testable import Machines
 
 extension CloudSurface {
     /// A load balancer is of one class and spans all zones, `maxSize` only limits `minSize`, and user-data is made at a launch.

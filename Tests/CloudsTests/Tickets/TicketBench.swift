@@ -6,7 +6,6 @@ import Core
 import Foundation
 import HTTP
 import ObjectStores
-import Operations
 import StateStore
 import Subprocess
 import SystemPackage

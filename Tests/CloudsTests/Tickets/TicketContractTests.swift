@@ -6,12 +6,12 @@ import Core
 import Foundation
 import HTTP
 import ObjectStores
-import Operations
 import StateStore
 import TestSupport
 import Testing
 
 @testable import CloudObjects
+@testable import ClusterState
 @testable import CommandTesting
 
 /// The contract of clouds, for a cluster with every kind of object, on a server with small pages and a rate limit.

@@ -7,16 +7,15 @@ import Foundation
 import HTTP
 import NodeTesting
 import ObjectStores
-import Operations
 import StateStore
 import Synchronization
 import TestSupport
 import Testing
 
 @testable import CloudObjects
-@testable import ClusterOperations
 @testable import ClusterState
 @testable import CommandTesting
+@testable import Update
 
 /// Machines that an update launches, in each cloud that has it do so.
 @Suite(.tier(.tickets))
@@ -86,14 +85,14 @@ struct TicketMachineTests {
             try await store.write(Array("{}".utf8), to: report, when: .always)
             try await judge.destroy(bench, bench.machine("nodes-2").path)
             let cluster = try await bench.repository.resolved(CloudWorld.cluster)
-            let late = try ClusterUpdate(UpdateRequest(repository: bench.repository, cluster: cluster), in: bench.world)
+            let late = try UpdatePlanner(UpdateRequest(repository: bench.repository, cluster: cluster), in: bench.world)
             let outdated = try await late.plan()
             try #require(outdated.changes.contains { $0.description == "create machine nodes-2" })
 
             try await bench.converge()
             #expect(try await store.read(report) == nil)
             try await store.write(Array("{}".utf8), to: report, when: .always)
-            try await late.apply(outdated) { _ in }
+            try await UpdateApplier(of: outdated) { _ in }.apply()
             #expect(try await store.read(report) != nil)
         }
     }

@@ -6,12 +6,12 @@ import Core
 import Foundation
 import HTTP
 import ObjectStores
-import Operations
 import StateStore
 import TestSupport
 import Testing
 
 @testable import CloudObjects
+@testable import ClusterState
 @testable import CommandTesting
 @testable import VSphereProvider
 

@@ -4,7 +4,6 @@ import Clouds
 import ClusterAPI
 import Foundation
 import HTTP
-import Operations
 import StateStore
 import Subprocess
 import Synchronization
@@ -156,8 +155,8 @@ struct AWSBench: World {
         try #require(result.code == 0, "\(line): \(result.text)")
         guard line == "update cluster --yes" else { return result.output }
         let (forecast, isNew) = (wire.forecast, result.output.contains("publish generation 1\n"))
-        #expect(forecast.needless == [], "NeededPermissions has too much")
-        if isNew { #expect(forecast.unforeseen == [], "NeededPermissions lacks these") }
+        #expect(forecast.needless == [], "PermissionTable has too much")
+        if isNew { #expect(forecast.unforeseen == [], "PermissionTable lacks these") }
         return result.output
     }
 
@@ -165,7 +164,7 @@ struct AWSBench: World {
     func converge() async throws {
         try await succeed("update cluster --yes")
         let unforeseen: Set<String> = wire.forecast.unforeseen.filter { $0.contains("OpenID") }
-        #expect(unforeseen.isEmpty, "NeededPermissions lacks these")
+        #expect(unforeseen.isEmpty, "PermissionTable lacks these")
         #expect(try await succeed("update cluster") == "No changes need to be applied\n")
     }
 

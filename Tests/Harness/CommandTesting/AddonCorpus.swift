@@ -3,7 +3,6 @@ import Clouds
 import ClusterAPI
 import Core
 import Foundation
-import Operations
 import SystemPackage
 import TestSupport
 import Testing
@@ -80,7 +79,7 @@ extension SampleSpecs {
         for option in (rules as? any CloudProvider)?.options ?? [] where option.variable != nil {
             cluster = setting(option.field.split(separator: ".").map(String.init), to: "a", in: cluster)
         }
-        if rules.facts.launching == .withTickets {
+        if rules.facts.launching.way == .withTickets {
             groups = groups.map { setting(["spec", "image"], to: "a", in: $0) }
         }
         return try ResolvedCluster(

@@ -2,11 +2,11 @@
 import ClusterAPI
 import EtcdManager
 import Foundation
-import Operations
 import StateStore
 import Testing
 
 @testable import ClusterState
+@testable import Etcd
 @testable import KopsLite
 
 /// A cluster with three control planes in a working test cloud; the tests play the machines' part.
@@ -30,8 +30,7 @@ struct EtcdScene {
         for name in EtcdClusterConfig.names { try await Self.begin(place(name)) }
         let agents = Self.controlPlanes.flatMap { [("\($0)-1", "nodeup"), ("\($0)-1", "protokube")] }
         for (machine, agent) in agents + [("nodes-1", "nodeup")] {
-            var status = AgentStatus.sample(machine, .converged, agent: agent)
-            try await bench.report(status)
+            try await bench.report(.sample(machine, .converged, agent: agent))
         }
     }
 

@@ -8,11 +8,11 @@ import Foundation
 import HTTP
 import KubeAPI
 import NodeBuilders
-import Operations
 import StateStore
 import Testing
 
 @testable import ClusterState
+@testable import Etcd
 @testable import LocalProvider
 
 /// Simulated machines with their agents, and the Kubernetes on them; time passes in ticks.

@@ -4,13 +4,12 @@ import Foundation
 import NodeBuilders
 import NodeOS
 import NodeTesting
-import Operations
 import StateStore
 import SystemPackage
 import Testing
 
-@testable import ClusterOperations
 @testable import ClusterState
+@testable import Machines
 @testable import Nodeup
 @testable import Protokube
 

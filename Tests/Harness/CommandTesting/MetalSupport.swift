@@ -2,7 +2,6 @@
 import Clouds
 import ClusterAPI
 import Core
-import Operations
 import StateStore
 
 @testable import ClusterState

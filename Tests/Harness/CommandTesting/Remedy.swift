@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
 import Foundation
-import Operations
 import Testing
 
+@testable import ClusterState
 @testable import KopsLite
 
 /// Finds the kopslite commands in messages and runs them as an operator would.

@@ -2,7 +2,6 @@
 import ClusterAPI
 import Convergence
 import Core
-import Operations
 import PKI
 import StateStore
 import SystemPackage
@@ -10,10 +9,10 @@ import Testing
 
 @testable import Assets
 @testable import Catalogue
-@testable import ClusterOperations
 @testable import ClusterState
 @testable import NodeBuilders
 @testable import NodeTasks
+@testable import Update
 
 /// The tasks of a machine, made from its cluster's specs without a store.
 struct SampleNode {

@@ -3,11 +3,11 @@ import Foundation
 import HTTP
 import NodeTesting
 import ObjectStores
-import Operations
 import StateStore
 import Synchronization
 import Testing
 
+@testable import ClusterState
 @testable import Toolbox
 
 /// A served directory, and a web server without a socket that hands requests to its gateway.

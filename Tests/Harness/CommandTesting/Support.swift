@@ -6,7 +6,6 @@ import Core
 import Foundation
 import HTTP
 import NodeTesting
-import Operations
 import StateStore
 import Synchronization
 import SystemPackage

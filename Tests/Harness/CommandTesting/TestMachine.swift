@@ -3,7 +3,6 @@ import Clouds
 import ClusterAPI
 import Foundation
 import NodeBuilders
-import Operations
 import PKI
 import StateStore
 import Testing

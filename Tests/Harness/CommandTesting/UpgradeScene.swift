@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import Core
-import Operations
 import StateStore
 import Testing
 
-@testable import ClusterOperations
 @testable import ClusterState
 @testable import KopsLite
+@testable import Machines
+@testable import Update
 
 /// A cluster of two machines that run its first generation; the tests play the machines' part.
 struct UpgradeScene {

@@ -7,6 +7,7 @@ import Testing
 
 @testable import ClusterState
 @testable import CommandTesting
+@testable import Specs
 
 struct CreateAsInKopsTests {
     private static let create = "create cluster demo.example.com --zones us-east-1a --dry-run"

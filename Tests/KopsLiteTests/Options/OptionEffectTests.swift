@@ -2,7 +2,6 @@
 import ArgumentParser
 import Clouds
 import ClusterAPI
-import ClusterOperations
 import ClusterState
 import Core
 import Foundation
@@ -11,6 +10,7 @@ import Testing
 
 @testable import CommandTesting
 @testable import KopsLite
+@testable import Update
 
 /// No option is accepted without effect.
 ///
@@ -134,7 +134,7 @@ struct OptionEffectTests {
     private func request(of line: [String], on bench: OptionBench) async throws -> String {
         let command = try ParsedCommands.parse(Invocation(line, in: .kopslite).arguments)
         let cluster = try await bench.cluster
-        var update = UpdateRequest(repository: bench.repository, cluster: cluster)
+        var update = UpdateOptions()
         var parts: [String] = []
         for (_, value) in Mirror(reflecting: command).children {
             switch value {

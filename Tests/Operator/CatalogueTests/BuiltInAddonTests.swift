@@ -4,13 +4,12 @@ import ClusterAPI
 import Core
 import KubeAPI
 import NodeTesting
-import Operations
 import Testing
 
 @testable import Catalogue
-@testable import ClusterOperations
 @testable import ClusterState
 @testable import CommandTesting
+@testable import Update
 
 struct BuiltInAddonTests {
     static func addons(of cluster: ResolvedCluster, images: [String] = []) throws -> [Addon] {

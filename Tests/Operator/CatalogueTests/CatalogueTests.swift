@@ -2,7 +2,6 @@
 import Addons
 import Core
 import Foundation
-import Operations
 import Subprocess
 import SystemPackage
 import TestSupport

@@ -2,7 +2,6 @@
 import Addons
 import Core
 import KubeAPI
-import Operations
 import TestSupport
 import Testing
 

@@ -2,7 +2,6 @@
 import ClusterAPI
 import Core
 import NodeTesting
-import Operations
 import Testing
 
 @testable import Catalogue

@@ -4,7 +4,6 @@ import Core
 import Foundation
 import HTTP
 import KubeAPI
-import Operations
 import TestSupport
 import Testing
 

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import Core
-import Operations
 import Testing
+
+@testable import ClusterState
+@testable import CommandTesting
 
 @Suite("Defaults")
 struct CompletionTests {

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import Core
-import Operations
 import Testing
+
+@testable import ClusterState
+@testable import CommandTesting
 
 struct ConfigBaseTests {
     @Test("configBase names a place in the store, without the options of the store's URL") func options() throws {

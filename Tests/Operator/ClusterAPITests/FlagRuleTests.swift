@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import Core
-import Operations
 import Testing
+
+@testable import ClusterState
+@testable import CommandTesting
 
 /// Values of flags with which a component would not start.
 @Suite struct FlagRuleTests {

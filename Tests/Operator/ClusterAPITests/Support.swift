@@ -2,8 +2,10 @@
 import ClusterAPI
 import Core
 import Foundation
-import Operations
 import Testing
+
+@testable import ClusterState
+@testable import CommandTesting
 
 /// Compares a text with a file next to the tests; `UPDATE_GOLDEN=1` rewrites the file, but the test still fails.
 func expectGolden(_ text: String, _ name: String, source: SourceLocation = #_sourceLocation) throws {

@@ -2,11 +2,11 @@
 import Clouds
 import ClusterAPI
 import Foundation
-import Operations
 import StateStore
 import TestSupport
 import Testing
 
+@testable import ClusterState
 @testable import CommandTesting
 @testable import KopsLite
 

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
-import Operations
 import StateStore
 import Testing
 

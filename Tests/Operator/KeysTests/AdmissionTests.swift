@@ -3,7 +3,6 @@ import ClusterAPI
 import Core
 import Foundation
 import NodeTesting
-import Operations
 import PKI
 import StateStore
 import Testing
@@ -14,7 +13,7 @@ import Testing
 
 /// A new worker takes its keys from the control plane, and from nobody else who writes to the store.
 @Suite("admissions") struct AdmissionTests {
-    static let worker = "i-0123456789abcdef0"
+    private static let worker = Bench.admittedWorker
 
     enum Forgery: CaseIterable {
         case noCertificate
@@ -103,32 +102,5 @@ import Testing
         #expect(code == "admission-forged")
         #expect(await refusalCode { _ = try await ask(in: bench) { _ in } } == "not-admitted")
         #expect(await !bench.run("validate cluster demo.example.com").exited(2).text.contains("admission/"))
-    }
-}
-
-extension Bench {
-    func admission() throws -> Admission {
-        try Admission(of: AdmissionTests.worker, in: store, layout: ClusterLayout(clusterName: "demo.example.com"))
-    }
-
-    /// What the control plane gives a worker that it admits.
-    func keys(ofInstance name: String) async throws -> IssuedKeys {
-        let secrets = try await repository.secrets(of: "demo.example.com")
-        var keys = try RoleKeys(secrets.keyring).keys(ofInstance: name, as: .node)
-        let issuer = try await CertificateIssuer(keyset: secrets.keyset(KeysetName.kubernetes).keyset)
-        keys.machine.joinCertificate = try issuer.joinCertificate(of: name, now: now)
-        return keys
-    }
-}
-
-extension Bench {
-    /// Publishes the first generation of demo.example.com in a cloud that admits its workers, and creates nothing there.
-    static func withAdmission() async throws -> Bench {
-        var bench = Bench(store: TestStore(url: "s3://state"))
-        bench.environment["KOPS_STATE_STORE"] = "s3://state"
-        let line =
-            "create cluster demo.example.com --zones us-east-1a --target store --yes --file-repository \(RepositoryHTTP.url)"
-        try await bench.succeed(DefaultAddons.leavingOut(in: line).joined(separator: " "))
-        return bench
     }
 }

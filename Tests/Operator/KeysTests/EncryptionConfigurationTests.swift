@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import Foundation
-import Operations
 import Testing
 
 @testable import ClusterState
+@testable import Keys
 
 struct EncryptionConfigurationTests {
     private static let key = "0123456789abcdef0123456789abcdef"

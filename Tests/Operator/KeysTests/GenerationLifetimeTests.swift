@@ -3,7 +3,6 @@ import ClusterAPI
 import Core
 import Foundation
 import NodeTesting
-import Operations
 import StateStore
 import TestSupport
 import Testing

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import Foundation
-import Operations
 import StateStore
 import TestSupport
 import Testing
 
-@testable import ClusterOperations
 @testable import ClusterState
 @testable import CommandTesting
+@testable import Update
 
 /// The keyring on an operator's machine, and what that machine remembers.
 @Suite("the keyring", .tier(.integration)) struct KeyringTests {
@@ -141,7 +140,7 @@ import Testing
             )
             let request = UpdateRequest(repository: repository, cluster: try await repository.resolved(name))
             var failure: CommandFailure?
-            do { _ = try await ClusterUpdate(request, in: bench).plan() } catch let refusal as CommandFailure {
+            do { _ = try await UpdatePlanner(request, in: bench).plan() } catch let refusal as CommandFailure {
                 failure = refusal
             }
             #expect(failure?.reasons.first?.contains("no longer has generation 2") == true)

@@ -3,7 +3,6 @@ import Clouds
 import ClusterAPI
 import EtcdManager
 import Foundation
-import Operations
 import StateStore
 import SystemPackage
 import TestSupport
@@ -11,6 +10,7 @@ import Testing
 
 @testable import ClusterState
 @testable import CommandTesting
+@testable import Etcd
 
 /// Stores as earlier releases wrote them; their keys protect nothing.
 ///

@@ -2,7 +2,6 @@
 import ClusterAPI
 import Core
 import Foundation
-import Operations
 import PKI
 import StateStore
 import Testing

@@ -2,7 +2,6 @@
 import ClusterAPI
 import Foundation
 import NodeBuilders
-import Operations
 import StateStore
 import TestSupport
 import Testing
@@ -125,7 +124,7 @@ import Testing
 
     @Test func onAWSTheWorkersThatTheOldKeyHasAdmittedHoldItUp() throws {
         var keyring = Keyring(cluster: KeyedCluster.name, notAfter: .distantFuture)
-        let (old, worker) = (try keyring.key(of: .controlPlane), AdmissionTests.worker)
+        let (old, worker) = (try keyring.key(of: .controlPlane), Bench.admittedWorker)
         let place = try layout.status(of: "nodeup", on: worker)
         func report() throws -> [UInt8] {
             let keys = try RoleKeys(decoding: RoleKeys(keyring).encoded()).keys(ofInstance: worker, as: .node)

@@ -2,9 +2,9 @@
 import ClusterAPI
 import Core
 import KubeAPI
-import Operations
 import Testing
 
+@testable import ClusterState
 @testable import CommandTesting
 @testable import KopsTakeover
 

@@ -3,12 +3,12 @@ import Core
 import Eviction
 import KubeAPI
 import NodeAPI
-import Operations
 import Testing
 
-@testable import ClusterOperations
 @testable import ClusterState
 @testable import CommandTesting
+@testable import Machines
+@testable import Validation
 
 @Suite struct NodeDrainTests {
     /// A ready node with one pod.

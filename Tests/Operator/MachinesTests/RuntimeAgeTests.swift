@@ -2,13 +2,13 @@
 import AWSProvider
 import ClusterAPI
 import Core
-import Operations
 import Testing
 
-@testable import ClusterOperations
 @testable import ClusterState
 @testable import CommandTesting
 @testable import KopsLite
+@testable import Machines
+@testable import Specs
 
 @Suite("the age of containerd") struct RuntimeAgeTests {
     @Test(arguments: [

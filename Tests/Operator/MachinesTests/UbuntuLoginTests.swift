@@ -3,7 +3,7 @@ import Clouds
 import Core
 import Testing
 
-@testable import ClusterOperations
+@testable import Machines
 @testable import NodeAPI
 
 struct UbuntuLoginTests {

@@ -5,8 +5,8 @@ import ClusterState
 import Core
 import Testing
 
-@testable import ClusterOperations
 @testable import CommandTesting
+@testable import Machines
 
 /// Only what a machine cannot change in place replaces it.
 struct FieldCostTests {

@@ -9,9 +9,9 @@ import NodeTasks
 import Testing
 import Turns
 
-@testable import ClusterOperations
 @testable import ClusterState
 @testable import CommandTesting
+@testable import Machines
 @testable import TurnTesting
 
 /// The CLI's part in turns, waves and the upgrade of agents.

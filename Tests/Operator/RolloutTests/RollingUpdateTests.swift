@@ -2,17 +2,18 @@
 import ClusterAPI
 import Core
 import Foundation
+import LocalProvider
 import NodeBuilders
-import Operations
 import StateStore
 import TestSupport
 import Testing
 import Turns
 
-@testable import ClusterOperations
 @testable import ClusterState
 @testable import CommandTesting
 @testable import KopsLite
+@testable import Machines
+@testable import Rollout
 
 /// Rolling updates of a ``Fleet``, which also checks that neither its pods nor etcd get hurt.
 @Suite(.tier(.integration)) struct RollingUpdateTests {

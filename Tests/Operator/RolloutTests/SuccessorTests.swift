@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import Foundation
-import Operations
 import StateStore
 import Testing
 
-@testable import ClusterOperations
+@testable import ClusterState
 @testable import CommandTesting
 @testable import KopsLite
+@testable import Machines
+@testable import Rollout
 
 /// No machine is given up for a successor that could not become a node.
 @Suite struct SuccessorTests {
@@ -51,7 +52,8 @@ import Testing
         try await world.bench.edit("ig nodes", "  role:", "  image: /no/such/image\n  role:")
         try await world.succeed("update cluster demo.example.com --yes")
         let update = try await RollingUpdate(of: Fleet.cluster, in: world.bench.repository, world)
-        let shown = RolloutPlan(groups: [], unfinished: "it was paused")
+        let none = OutdatedAgents(among: [], of: Fleet.cluster, on: StatusBoard())
+        let shown = RolloutPlan(groups: [], unfinished: "it was paused", outdatedAgents: none)
         let failure = await refusalCode { _ = try await update.run(shown, observer: Silence()) }
         #expect(failure?.contains("no root file system") == true, "\(failure ?? "")")
         #expect(await world.fleet.log.isEmpty)

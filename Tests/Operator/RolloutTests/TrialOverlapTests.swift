@@ -2,12 +2,10 @@
 import ClusterAPI
 import Core
 import NodeTesting
-import Operations
 import StateStore
 import TestSupport
 import Testing
 
-@testable import ClusterOperations
 @testable import ClusterState
 @testable import CommandTesting
 

@@ -6,7 +6,6 @@ import NodeBuilders
 import StateStore
 import Testing
 
-@testable import ClusterOperations
 @testable import ClusterState
 @testable import CommandTesting
 

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
-import Operations
 import TestSupport
 import Testing
 
 @testable import Catalogue
 @testable import ClusterAPI
+@testable import ClusterState
 @testable import CommandTesting
 @testable import NodeAPI
 @testable import NodeBuilders

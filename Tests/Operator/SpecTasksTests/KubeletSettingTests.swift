@@ -2,12 +2,11 @@
 import ClusterAPI
 import Core
 import NodeBuilders
-import Operations
 import Testing
 
-@testable import ClusterOperations
 @testable import ClusterState
 @testable import CommandTesting
+@testable import Machines
 
 /// Which of kubelet's settings wins, and what it costs.
 struct KubeletSettingTests {

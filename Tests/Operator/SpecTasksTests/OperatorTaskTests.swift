@@ -4,10 +4,10 @@ import Convergence
 import Core
 import NodeOS
 import NodeTesting
-import Operations
 import SystemPackage
 import Testing
 
+@testable import ClusterState
 @testable import CommandTesting
 @testable import NodeBuilders
 @testable import NodeTasks

@@ -8,6 +8,7 @@ import TestSupport
 import Testing
 
 @testable import ClusterAPI
+@testable import ClusterState
 @testable import CommandTesting
 
 /// The real programs read every flag and key of the tables; each ends before it would begin its work.

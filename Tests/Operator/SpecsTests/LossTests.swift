@@ -2,7 +2,6 @@
 import ClusterAPI
 import Foundation
 import NodeTesting
-import Operations
 import PKI
 import StateStore
 import TestSupport

@@ -2,7 +2,6 @@
 import ClusterAPI
 import Convergence
 import Core
-import Operations
 import Testing
 
 @testable import ClusterState

@@ -2,7 +2,6 @@
 import ClusterAPI
 import Core
 import ObjectStores
-import Operations
 import Testing
 
 @testable import ClusterState

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-import Operations
 import Testing
 
+@testable import ClusterState
 @testable import CommandTesting
 @testable import KopsLite
 

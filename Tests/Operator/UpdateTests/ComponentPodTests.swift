@@ -2,14 +2,14 @@
 import CloudObjects
 import Core
 import NodeBuilders
-import Operations
 import Testing
 
 @testable import ClusterAPI
-@testable import ClusterOperations
 @testable import ClusterState
 @testable import CommandTesting
 @testable import NodeAPI
+@testable import Rollout
+@testable import Update
 
 /// What a spec says about the pods of Kubernetes' components, as it reaches a generation.
 struct ComponentPodTests {

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import Clouds
 import Core
-import Operations
+import MetalProvider
 import Testing
 
 @testable import ClusterAPI
-@testable import ClusterOperations
+@testable import ClusterState
 @testable import CommandTesting
+@testable import Machines
 @testable import NodeAPI
 
 /// What `spec.egressProxy` accepts, and what user-data gets from it.

@@ -2,7 +2,6 @@
 import Clouds
 import ClusterAPI
 import Core
-import Operations
 import Testing
 
 @testable import ClusterState

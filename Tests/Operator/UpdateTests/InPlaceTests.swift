@@ -1,16 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 import Clouds
 import ClusterAPI
-import Operations
 import StateStore
 import Testing
 
-@testable import ClusterOperations
 @testable import ClusterState
 @testable import CommandTesting
 @testable import EtcdManager
 @testable import EtcdRecords
 @testable import KopsLite
+@testable import Update
 
 /// Changes that existing machines cannot apply in place.
 @Suite struct InPlaceTests {

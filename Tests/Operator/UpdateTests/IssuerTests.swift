@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
 import Foundation
-import Operations
 import PKI
 import Testing
 
 @testable import AWSProvider
 @testable import ClusterAPI
-@testable import ClusterOperations
 @testable import ClusterState
 @testable import CommandTesting
+@testable import Keys
 @testable import NodeAPI
+@testable import Update
 
 /// The issuers of service account tokens, and the keys that they publish.
 struct IssuerTests {

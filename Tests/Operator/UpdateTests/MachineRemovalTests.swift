@@ -4,13 +4,13 @@ import ClusterAPI
 import Core
 import EtcdManager
 import Foundation
-import Operations
 import StateStore
 import TestSupport
 import Testing
 
 @testable import ClusterState
 @testable import CommandTesting
+@testable import Etcd
 @testable import KopsLite
 
 /// Deleting machines, whose etcd members leave first.

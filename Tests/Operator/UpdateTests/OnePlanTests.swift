@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import Foundation
-import Operations
 import StateStore
 import Testing
 
-@testable import ClusterOperations
 @testable import ClusterState
 @testable import CommandTesting
 @testable import KopsLite
+@testable import Update
 
 /// An update plans once, and makes the changes of that plan.
 @Suite("one plan") struct OnePlanTests {
@@ -63,9 +62,9 @@ import Testing
         try await bench.edit("instancegroups nodes", "  maxSize: 1\n  minSize: 1", "  maxSize: 3\n  minSize: 3")
         let repository = ClusterRepository(store: bench.store)
         let cluster = try await repository.resolved("demo.example.com")
-        let update = try ClusterUpdate(UpdateRequest(repository: repository, cluster: cluster), in: bench)
+        let update = try UpdatePlanner(UpdateRequest(repository: repository, cluster: cluster), in: bench)
         let plan = try await update.plan()
         #expect(await bench.run("update cluster demo.example.com --yes").code == 0)
-        await #expect(throws: GenerationError.self) { try await update.apply(plan) { _ in } }
+        await #expect(throws: GenerationError.self) { try await UpdateApplier(of: plan) { _ in }.apply() }
     }
 }

@@ -3,13 +3,13 @@ import Clouds
 import ClusterAPI
 import Core
 import EtcdManager
-import Operations
 import StateStore
 import TestSupport
 import Testing
 
 @testable import ClusterState
 @testable import CommandTesting
+@testable import Etcd
 @testable import KopsLite
 
 /// Control planes of the size 0, whose members stay in etcd.

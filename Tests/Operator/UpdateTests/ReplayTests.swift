@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import Foundation
-import Operations
 import StateStore
 import Testing
 
-@testable import ClusterOperations
 @testable import ClusterState
 @testable import CommandTesting
+@testable import Update
 
 /// Whom an operator believes about which state is the newest.
 @Suite struct ReplayTests {
@@ -64,7 +63,7 @@ import Testing
         var bench = try await Bench.withGeneration()
         let request = UpdateRequest(repository: bench.repository, cluster: try await bench.repository.resolved(name))
         try await bench.edit("ig nodes", "maxSize: 1", "maxSize: 2")
-        let update = try ClusterUpdate(request, in: bench)
+        let update = try UpdatePlanner(request, in: bench)
         let failure = await #expect(throws: CommandFailure.self) { _ = try await update.plan() }
         #expect(failure?.description.hasPrefix("the specs of \(name) changed while they were being read") == true)
     }

@@ -2,14 +2,13 @@
 import Clouds
 import ClusterAPI
 import Foundation
-import Operations
 import StateStore
 import Testing
 
-@testable import ClusterOperations
 @testable import ClusterState
 @testable import CommandTesting
 @testable import KopsLite
+@testable import Machines
 
 /// The volumes and the configuration of three control-plane machines.
 @Suite struct ThreeControlPlanesTests {

@@ -3,12 +3,11 @@ import ClusterAPI
 import Core
 import Foundation
 import KubeAPI
-import Operations
 import Testing
 
-@testable import ClusterOperations
 @testable import ClusterState
 @testable import CommandTesting
+@testable import Validation
 
 /// What `validate` makes of an API that still shows the time before a reboot, a restore or a recovery.
 struct AftermathTests {

@@ -4,14 +4,14 @@ import Core
 import EtcdRecords
 import HTTP
 import KubeAPI
-import Operations
 import StateStore
 import TestSupport
 import Testing
 
-@testable import ClusterOperations
 @testable import ClusterState
 @testable import CommandTesting
+@testable import Etcd
+@testable import Validation
 
 /// `validate` names what blocks a cluster, and says what it could not check.
 @Suite struct BlockerTests {

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
-import Operations
 import Testing
 
-@testable import ClusterOperations
 @testable import ClusterState
 @testable import CommandTesting
+@testable import Machines
 
 @Suite struct PodHealthTests {
     @Test(arguments: ["containerStatuses", "initContainerStatuses"], ["ErrImagePull", "ImagePullBackOff"])

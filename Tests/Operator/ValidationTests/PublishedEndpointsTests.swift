@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import Foundation
-import Operations
 import StateStore
 import Testing
 
@@ -14,7 +13,7 @@ import Testing
     private let layout = ClusterLayout(clusterName: "demo.example.com")
 
     private func authentic(in bench: Bench) async throws -> [String] {
-        try await PublishedEndpoints(of: name, in: bench.repository).authentic().keys.sorted()
+        try await PublishedEndpoints(of: name, in: bench.repository).signed.keys.sorted()
     }
 
     @Test(arguments: ["head", "generations/1/objects/nodes/nodes.json"])
@@ -30,13 +29,13 @@ import Testing
         #expect(try await authentic(in: bench) == [TestMachine.name])
     }
 
-    @Test(arguments: [443, 31337]) func anUnsignedRecordCannotChooseThePort(port: Int) async throws {
+    @Test(arguments: [443, 31337]) func anUnsignedRecordIsNotUsed(port: Int) async throws {
         let bench = try await Bench.withGeneration()
         try await MachineAddresses(store: bench.authenticated, layout: layout)
             .change { $0[TestMachine.name] = "10.64.0.2" }
         try await APIEndpoints(store: bench.store, layout: layout)
             .publish(EndpointRecord(address: "10.64.0.2", port: port, updated: bench.now), of: TestMachine.name)
-        #expect(try await authentic(in: bench) == (port == 443 ? [TestMachine.name] : []))
+        #expect(try await authentic(in: bench) == [])
     }
 
     /// Withholds the head, and puts a shared address into what is left of the first generation.

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import Foundation
-import Operations
 import StateStore
 import TestSupport
 import Testing
 
-@testable import ClusterOperations
 @testable import ClusterState
 @testable import CommandTesting
+@testable import Rollout
 
 /// `validate` names what an operator has written and the store has taken back, but not what a colleague has changed.
 @Suite(.tier(.integration)) struct RollbackAuditTests {

@@ -4,19 +4,21 @@ import Core
 import Foundation
 import NodeBuilders
 import NodeTesting
-import Operations
 import PKI
 import StateStore
 import TestSupport
 import Testing
 
-@testable import ClusterOperations
 @testable import ClusterState
 @testable import CommandTesting
+@testable import Etcd
 @testable import EtcdManager
 @testable import EtcdRecords
 @testable import Nodeup
 @testable import Protokube
+@testable import Rollout
+@testable import Update
+@testable import Validation
 
 /// Whatever happens to any one object of a store, nothing else is signed for machines, and `validate` names the object.
 @Suite("mutations of the whole store") struct StoreMutationTests {
@@ -321,15 +323,15 @@ import Testing
         let bench = try await Bench.withAdmission()
         let request = Admission.Request(recipient: ReaderKey(reader: .node).recipient, proof: [:])
         try await bench.admission().ask(request)
-        let (older, keys) = try await (bench.store.objects, bench.keys(ofInstance: AdmissionTests.worker))
+        let (older, keys) = try await (bench.store.objects, bench.keys(ofInstance: Bench.admittedWorker))
         try await bench.admission().grant(keys, to: request)
-        try await bench.report(.sample(AdmissionTests.worker, .converged), with: keys.machine)
+        try await bench.report(.sample(Bench.admittedWorker, .converged), with: keys.machine)
         return (bench, older)
     }
 
     @Test func anAdmission() async throws {
         let ((bench, older), others) = try await (admitted(), admitted().bench.store.objects)
-        let key = try ClusterLayout(clusterName: name).admission(of: AdmissionTests.worker)
+        let key = try ClusterLayout(clusterName: name).admission(of: Bench.admittedWorker)
         var objects = await bench.store.objects
         let answer = try #require(objects[key])
         #expect(await !lines(of: bench).contains { $0.contains("\(key)") })
@@ -495,7 +497,7 @@ import Testing
     /// The objects that an update would publish; `nil` if it refuses.
     private func signable(by bench: Bench) async -> [String: [UInt8]]? {
         guard let cluster = try? await bench.repository.resolved(name) else { return nil }
-        return try? await ClusterUpdate(UpdateRequest(repository: bench.repository, cluster: cluster), in: bench).plan()
+        return try? await UpdatePlanner(UpdateRequest(repository: bench.repository, cluster: cluster), in: bench).plan()
             .desired.objects
     }
 

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import Core
-import Operations
 import StateStore
 import TestSupport
 import Testing
 
-@testable import ClusterOperations
 @testable import ClusterState
 @testable import CommandTesting
+@testable import Machines
 
 /// What `validate`, `watch` and rolling updates make of things that should exist.
 @Suite struct SystemWorkloadTests {

@@ -2,12 +2,11 @@
 import ClusterAPI
 import Core
 import Foundation
-import Operations
 import Testing
 
-@testable import ClusterOperations
 @testable import ClusterState
 @testable import CommandTesting
+@testable import Validation
 
 struct UnservedObjectsTests {
     private func warnings(_ fields: String, age: Double = 0) async throws -> [String: String] {

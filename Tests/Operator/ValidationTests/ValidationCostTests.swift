@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import Core
-import Operations
 import StateStore
 import Testing
 
-@testable import ClusterOperations
 @testable import ClusterState
 @testable import CommandTesting
+@testable import Validation
 
 /// What `validate` reads and decodes for each machine.
 @Suite struct ValidationCostTests {

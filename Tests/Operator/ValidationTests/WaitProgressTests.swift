@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-import Operations
 import Testing
 
-@testable import ClusterOperations
 @testable import ClusterState
+@testable import Validation
 
 @Suite struct WaitProgressTests {
     private func problems(_ numbers: Range<Int>) -> [ValidationReport.Problem] {

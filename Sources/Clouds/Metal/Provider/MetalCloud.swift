@@ -111,7 +111,9 @@ package struct MetalCloud: MachineControl, ForegroundExecution {
 
     /// Throws, since nothing could start the machine again.
     package func stop(machine: String, of clusterName: String) throws { throw unreachable("power switch", of: machine) }
-    package func start(machine: String, of clusterName: String) throws { throw unreachable("power switch", of: machine) }
+    package func start(machine: String, of clusterName: String) throws {
+        throw unreachable("power switch", of: machine)
+    }
     package func console(of machine: String, of clusterName: String) throws -> [UInt8] {
         throw unreachable("console", of: machine)
     }

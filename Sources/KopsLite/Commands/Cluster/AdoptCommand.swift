@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
-import ClusterOperations
 import KopsTakeover
+import Update
 
 struct AdoptCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

@@ -2,10 +2,11 @@
 import ArgumentParser
 import Clouds
 import ClusterAPI
-import ClusterOperations
 import ClusterState
 import Core
+import Specs
 import StateStore
+import Update
 
 struct CreateClusterCommand: ContextCommand {
     static let configuration = CommandConfiguration(

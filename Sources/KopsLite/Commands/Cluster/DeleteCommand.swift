@@ -5,6 +5,8 @@ import Clouds
 import ClusterAPI
 import ClusterState
 import Core
+import Etcd
+import Keys
 import StateStore
 import Synchronization
 

@@ -1,13 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
 import Clouds
-import ClusterAPI
-import ClusterOperations
 import ClusterState
-import Core
-import EtcdRecords
 import Foundation
 import StateStore
+import Update
 
 struct RecoverCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
@@ -85,7 +82,12 @@ struct RecoverClusterCommand: PlanningCommand {
         _ = try await review.warnings(before: changes)
         try await recovery.apply(plan, progress: console.line)
         do {
-            let real = try await UpdateRequest(recovering: name, expecting: plan.objects, in: repository, options: options)
+            let real = try await UpdateRequest(
+                recovering: name,
+                expecting: plan.objects,
+                in: repository,
+                options: options
+            )
             try await context.update(real, isConfirmed: true)
         } catch let mismatch as RecoveredObjects.Mismatch {
             throw try await recovery.withdraw(after: mismatch)

@@ -3,9 +3,10 @@ import ArgumentParser
 import CloudObjects
 import Clouds
 import ClusterAPI
-import ClusterOperations
 import ClusterState
 import Core
+import Rollout
+import Update
 
 struct UpdateCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
@@ -138,7 +139,10 @@ struct UpdateClusterCommand: ContextCommand {
                 "warning: the plan lacks the key; declare it with kopslite create sshpublickey \(name) -i \(file)"
             )
         }
-        let request = UpdateRequest(repository: repository, cluster: try await ClusterResolver(in: repository).resolvedToUpdate(name))
+        let request = UpdateRequest(
+            repository: repository,
+            cluster: try await ClusterResolver(in: repository).resolvedToUpdate(name)
+        )
         if !urgency.urgent { try await UpdatePlanner(request, in: context.world).refuseOutdatedAgents() }
         _ = try await declaration.create(in: repository.store, now: context.world.now)
     }

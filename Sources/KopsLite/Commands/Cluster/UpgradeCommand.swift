@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
 import ClusterAPI
-import ClusterOperations
 import ClusterState
-import Core
+import Machines
+import Rollout
+import Update
 
 struct UpgradeCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

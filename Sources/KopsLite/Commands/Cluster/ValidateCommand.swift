@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
 import ClusterAPI
-import ClusterOperations
 import ClusterState
 import StateStore
+import Update
+import Validation
 
 struct ValidateCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

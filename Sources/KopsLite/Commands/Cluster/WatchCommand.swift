@@ -2,8 +2,8 @@
 import ArgumentParser
 import Clouds
 import ClusterAPI
-import ClusterOperations
 import ClusterState
+import Machines
 import StateStore
 
 struct WatchCommand: ParsableCommand {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
-import ClusterOperations
+import Site
 
 struct ExportUserDataCommand: ContextCommand {
     static let configuration = CommandConfiguration(

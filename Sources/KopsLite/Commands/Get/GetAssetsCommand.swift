@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
 import ClusterAPI
-import ClusterOperations
 import ClusterState
-import Core
 import Foundation
 import ObjectStores
 import StateStore
 import SystemPackage
 import Toolbox
+import Update
 
 struct GetAssets: ContextCommand {
     static let configuration = CommandConfiguration(

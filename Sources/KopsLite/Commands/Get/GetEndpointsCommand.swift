@@ -3,6 +3,7 @@ import ArgumentParser
 import ClusterAPI
 import ClusterState
 import Core
+import Keys
 
 struct GetEndpoints: ContextCommand {
     static let configuration = CommandConfiguration(

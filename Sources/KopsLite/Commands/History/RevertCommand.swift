@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
-import ClusterAPI
-import ClusterOperations
 import StateStore
+import Update
 
 struct RevertCommand: PlanningCommand {
     static let configuration = CommandConfiguration(

@@ -3,6 +3,7 @@ import ArgumentParser
 import ClusterAPI
 import ClusterState
 import Foundation
+import Keys
 import PKI
 import StateStore
 

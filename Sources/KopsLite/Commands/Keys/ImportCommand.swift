@@ -2,8 +2,7 @@
 import ArgumentParser
 import ClusterAPI
 import ClusterState
-import Core
-import PKI
+import Keys
 import StateStore
 
 struct ImportCommand: ParsableCommand {

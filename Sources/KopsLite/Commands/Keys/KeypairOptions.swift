@@ -2,6 +2,7 @@
 import ArgumentParser
 import ClusterAPI
 import ClusterState
+import Keys
 import StateStore
 
 /// The options of all keypair commands.

@@ -2,6 +2,7 @@
 import ArgumentParser
 import ClusterState
 import Core
+import Keys
 import StateStore
 
 /// Which machines receive a secret.

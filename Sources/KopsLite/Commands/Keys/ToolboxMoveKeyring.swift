@@ -2,6 +2,7 @@
 import ArgumentParser
 import ClusterAPI
 import ClusterState
+import Keys
 
 struct ToolboxMoveKeyring: ContextCommand {
     static let configuration = CommandConfiguration(

@@ -2,10 +2,9 @@
 import ArgumentParser
 import Clouds
 import ClusterAPI
-import ClusterOperations
 import ClusterState
-import Core
-import KubeAPI
+import Etcd
+import Machines
 import StateStore
 
 struct DeleteInstanceCommand: ContextCommand {

@@ -1,11 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
-import Clouds
-import ClusterAPI
-import ClusterOperations
 import ClusterState
-import Core
 import StateStore
+import Update
 
 struct DeleteInstanceGroupCommand: PlanningCommand {
     static let configuration = CommandConfiguration(

@@ -4,6 +4,7 @@ import Clouds
 import ClusterAPI
 import ClusterState
 import Core
+import Specs
 
 struct GetMachineDeployments: ContextCommand {
     static let configuration = CommandConfiguration(

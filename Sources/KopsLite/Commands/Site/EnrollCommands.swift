@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
 import ClusterAPI
-import ClusterOperations
 import ClusterState
+import Site
 
 struct HostOptions: ParsableArguments {
     @Argument(help: "The cluster's name.")

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
 import ClusterAPI
-import ClusterOperations
 import ClusterState
 import Core
 import Foundation
+import Site
 import StateStore
+import Validation
 
 struct InitCommand: ContextCommand {
     static let configuration = CommandConfiguration(
@@ -64,7 +65,13 @@ struct InitCommand: ContextCommand {
             return try state.repository(in: context)
         }
         let console = context.console
-        let host = try await SiteHost(in: context.world, options: siteOptions(), repository: open, line: { console.line($0) }, note: { console.note($0) })
+        let host = try await SiteHost(
+            in: context.world,
+            options: siteOptions(),
+            repository: open,
+            line: { console.line($0) },
+            note: { console.note($0) }
+        )
         let setup = SiteSetup(on: host, edits: try fields.edits()) {
             try software.apply(to: &$0, mirror: context.world.environment["KOPSLITE_RELEASES"])
         }
@@ -82,7 +89,11 @@ struct InitCommand: ContextCommand {
             try await recovery.finish(pending)
         } else if let from {
             let command = CommandContext.commandLine(context.arguments)
-            name = try await recovery.run(from: InputFile.expanded(from), acceptsDifferences: acceptDifferences, as: command)
+            name = try await recovery.run(
+                from: InputFile.expanded(from),
+                acceptsDifferences: acceptDifferences,
+                as: command
+            )
         } else {
             name = try await setup.run()
         }

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
-import ClusterAPI
-import ClusterOperations
 import ClusterState
+import Site
 import StateStore
 
 struct ResetCommand: ContextCommand {

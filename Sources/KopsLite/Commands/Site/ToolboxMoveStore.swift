@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
-import ClusterOperations
 import ClusterState
+import Site
 import StateStore
 
 struct ToolboxMoveStore: ContextCommand {

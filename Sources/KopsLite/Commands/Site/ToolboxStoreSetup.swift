@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
 import ClusterAPI
-import ClusterOperations
 import ClusterState
 import Core
+import Site
 import Toolbox
 
 struct ToolboxStoreSetup: ContextCommand {
@@ -44,15 +44,15 @@ struct ToolboxStoreSetup: ContextCommand {
         let holder = holder ?? words.prefix(2).map { $0.prefix(30) }.joined(separator: "-")
         if let host { return try await setUp(on: host, for: holder, context) }
         let own = try await LocalHost(in: context.world)
-        if let cluster = context.ownCluster, cluster.store == LocalStore.url {
+        if let site = context.ownCluster, site.store == LocalStore.url {
             guard address == nil else {
                 throw CommandFailure(
-                    "this machine is the control plane of \(cluster.name), and can serve only its own store",
+                    "this machine is the control plane of \(site.name), and can serve only its own store",
                     remedy: "leave out --address, or choose a host that is none of the cluster's"
                 )
             }
             let repository = try StateOption.parse(["--state", LocalStore.url]).repository(in: context)
-            let cluster = try await ClusterResolver(in: repository).resolvedToInspect(name)
+            let cluster = try await ClusterResolver(in: repository).resolvedToInspect(site.name)
             let server = try await LocalStoreServer(of: cluster, in: repository, context.world)?
                 .serve(port: port, note: context.console.note)
             return context.console.line("Workers that you enroll reach the store at \(server?.url ?? LocalStore.url).")

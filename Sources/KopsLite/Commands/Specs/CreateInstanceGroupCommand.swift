@@ -3,6 +3,7 @@ import ArgumentParser
 import ClusterAPI
 import ClusterState
 import Core
+import Specs
 
 struct CreateInstanceGroupCommand: ContextCommand {
     static let configuration = CommandConfiguration(

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
-import ClusterState
+import Specs
 
 struct EditCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

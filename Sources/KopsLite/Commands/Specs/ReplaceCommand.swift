@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
 import ClusterState
+import Specs
 
 struct ReplaceCommand: ContextCommand {
     static let configuration = CommandConfiguration(

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
-import ClusterState
+import Specs
 
 /// `set` or `unset`, which differ only in what their arguments mean.
 protocol FieldCommand: ParsableCommand {

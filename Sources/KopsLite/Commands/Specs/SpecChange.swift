@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import ClusterState
+import Specs
 import StateStore
 
 /// Changes one stored spec.

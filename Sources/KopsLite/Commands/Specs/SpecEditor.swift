@@ -2,6 +2,7 @@
 import ClusterAPI
 import ClusterState
 import Foundation
+import Specs
 
 /// Lets a person change an object in their editor.
 struct SpecEditor {

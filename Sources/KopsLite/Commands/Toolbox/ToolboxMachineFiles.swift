@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
 import ClusterAPI
-import ClusterOperations
 import ClusterState
 import Core
+import Machines
 import StateStore
 
 struct ToolboxReaderKey: ContextCommand {

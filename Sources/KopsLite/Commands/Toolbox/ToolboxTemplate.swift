@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
 import ClusterAPI
-import ClusterOperations
 import ClusterState
 import Core
 import Foundation
 import Toolbox
+import Update
 
 struct ToolboxTemplate: ContextCommand {
     static let configuration = CommandConfiguration(

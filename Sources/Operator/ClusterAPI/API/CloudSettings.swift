@@ -30,7 +30,7 @@ package struct CloudSettings: Sendable, Equatable {
     package func parts(_ field: String) -> [Self] { values[field]?.array?.map { Self($0.object ?? [:]) } ?? [] }
 
     package static func seconds(in text: String) -> Int? { duration(in: text).flatMap { Int(exactly: $0) } }
-    package static func duration(in text: String) -> Double? { GoText.seconds(text) }
+    package static func duration(in text: String) -> Double? { GoText.seconds(GoText.withoutDays(text)) }
 
     mutating func walk(_ fields: inout FieldWalker, names: [String]) {
         for name in names {

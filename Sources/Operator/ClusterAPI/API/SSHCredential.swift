@@ -25,7 +25,7 @@ package struct SSHCredential: Sendable, Equatable {
 
     /// The key's line, without its line break.
     package var line: String {
-        spec.publicKey.trimmingPrefix("\u{FEFF}").split(whereSeparator: \.isNewline).joined(separator: " ")
+        spec.publicKey.withoutByteOrderMark.split(whereSeparator: \.isNewline).joined(separator: " ")
     }
 
     /// The key in the encoding of RFC 4253; `nil` unless it is a single public key of a type that EC2 takes.

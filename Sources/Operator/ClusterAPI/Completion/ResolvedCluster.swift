@@ -176,11 +176,6 @@ package struct ResolvedCluster: Sendable, Equatable {
         )
     }
 
-    /// The kernel parameters for a group; its own override the cluster's.
-    package func sysctls(for group: InstanceGroup) -> [String: String] {
-        (cluster.spec.sysctlParameters + group.spec.sysctlParameters).reduce(into: [:]) { $0[$1.key] = $1.value }
-    }
-
     /// The configuration of containerd for a group; `nil` if none is declared.
     package func containerd(for group: InstanceGroup) -> ContainerdSpec? {
         guard var merged = group.spec.containerd?.inheriting(cluster.spec.containerd) ?? cluster.spec.containerd else {
@@ -206,11 +201,6 @@ package struct ResolvedCluster: Sendable, Equatable {
             guard let bytes = file.bytes, let mode = file.permissions else { return nil }
             return NodeFile(path: file.place, mode: mode, contents: bytes)
         }
-    }
-
-    /// The operating system packages for a group, sorted and without duplicates.
-    package func packages(for group: InstanceGroup) -> [String] {
-        Set(cluster.spec.packages + group.spec.packages).sorted()
     }
 }
 

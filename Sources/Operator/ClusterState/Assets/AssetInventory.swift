@@ -18,7 +18,7 @@ package struct AssetInventory {
     }
 
     /// The cluster annotation with the images to load on every worker, comma-separated.
-    static let preloadAnnotation = "kopslite.io/preload-images"
+    package static let preloadAnnotation = "kopslite.io/preload-images"
     /// The program that every machine runs first.
     package static let agent = "nodeup"
 

@@ -13,11 +13,11 @@ package struct Declaration: Sendable {
     package private(set) var cluster: Cluster?
     package let others: [APIObject]
     /// The files as command-line options name them, such as `demo.yaml` or `a.yaml -f b.yaml`; `nil` if there are none.
-    let source: String?
+    package let source: String?
     /// Whether the files also declare other clusters, which may exist already.
     package let isShared: Bool
     /// The `resourceVersion` of each object that has one, by its reference.
-    let versions: [String: String]
+    package let versions: [String: String]
 
     package init(clusterName: String, objects: [APIObject], source: String? = nil, isShared: Bool = false) {
         self.clusterName = clusterName
@@ -39,7 +39,7 @@ package struct Declaration: Sendable {
     }
 
     /// The same with another version of its cluster.
-    func replacing(_ cluster: Cluster) -> Declaration {
+    package func replacing(_ cluster: Cluster) -> Declaration {
         var changed = self
         changed.cluster = cluster
         return changed
@@ -83,7 +83,7 @@ package struct Declaration: Sendable {
         }
     }
 
-    func missingCluster(in store: any StateStore) -> CommandFailure {
+    package func missingCluster(in store: any StateStore) -> CommandFailure {
         CommandFailure(
             "there is no cluster \(clusterName) in \(store.url)",
             remedy: source.map { source in
@@ -97,7 +97,7 @@ package struct Declaration: Sendable {
     /// In the order in which they are written.
     package var all: [APIObject] { others + (cluster.map { [.cluster($0)] } ?? []) }
 
-    func key(of object: APIObject) throws -> StoreKey {
+    package func key(of object: APIObject) throws -> StoreKey {
         let layout = ClusterLayout(clusterName: clusterName)
         return switch object {
         case .cluster: try layout.cluster()

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
-import Core
+package import Core
 import Foundation
 package import StateStore
 
@@ -19,7 +19,7 @@ package struct AppliedRecord {
         var files: [Entry] = []
     }
 
-    let key: StoreKey
+    package let key: StoreKey
     private let stored: StoredObject?
     /// `nil` if the object is damaged or forged.
     private let content: Content?
@@ -36,14 +36,14 @@ package struct AppliedRecord {
         content = if let stored { try? JSONDecoder().decode(Content.self, from: Data(stored.bytes)) } else { Content() }
     }
 
-    var isDamaged: Bool { content == nil }
+    package var isDamaged: Bool { content == nil }
     private var files: [Entry] { content?.files ?? [] }
 
     /// Stands for the file of an author who has deleted the object.
     static let deletion = JSONValue.object([:])
 
     /// Whether anybody has applied or deleted the object.
-    var hasFiles: Bool { !files.isEmpty }
+    package var hasFiles: Bool { !files.isEmpty }
 
     /// Whether its last entry is a deletion.
     var endsWithDeletion: Bool { files.first?.document == Self.deletion }
@@ -51,23 +51,25 @@ package struct AppliedRecord {
     /// The stamp of the record if its last entry is a deletion.
     package var deletionStamp: Int? { endsWithDeletion ? stored?.stamp : nil }
 
-    func isDeleted(by author: String) -> Bool { files.contains { $0.author == author && $0.document == Self.deletion } }
+    package func isDeleted(by author: String) -> Bool {
+        files.contains { $0.author == author && $0.document == Self.deletion }
+    }
 
     /// What the author last applied, or else what anybody did.
-    func base(for author: String) -> JSONValue? {
+    package func base(for author: String) -> JSONValue? {
         let applied = files.filter { $0.document != Self.deletion }
         return (applied.first { $0.author == author } ?? applied.first)?.document
     }
 
     /// Whether the stored value in a conflict is one that the author has set, and so not somebody else's.
-    func isOwn(_ conflict: ThreeWayMerge.Conflict, of author: String) -> Bool {
+    package func isOwn(_ conflict: ThreeWayMerge.Conflict, of author: String) -> Bool {
         edits(of: author)[conflict.path.description] == FieldChange.text(conflict.theirs)
     }
 
     private func edits(of author: String) -> [String: String] { files.first { $0.author == author }?.edits ?? [:] }
 
     /// Notes what an author changes without a file; `nil` if they have applied none.
-    func change(from before: JSONValue, to after: JSONValue, by author: String) throws -> ObjectChanges.Write? {
+    package func change(from before: JSONValue, to after: JSONValue, by author: String) throws -> ObjectChanges.Write? {
         let changes = FieldChange.between(before, and: after)
         guard !changes.isEmpty, var next = content, let index = next.files.firstIndex(where: { $0.author == author })
         else { return nil }
@@ -85,7 +87,7 @@ package struct AppliedRecord {
     }
 
     /// Notes what an author applies; of their edits, only those that the file has left in force remain.
-    func change(
+    package func change(
         to document: JSONValue,
         by author: String,
         keeping kept: [FieldChange] = []

@@ -71,7 +71,9 @@ package struct PastGeneration: Sendable {
         _ cluster: String,
         beside original: ClusterRepository
     ) async throws -> ResolvedCluster {
-        try await ClusterResolver(in: Rehearsal(beside: original).repository(of: declared, cluster)).resolvedToInspect(cluster)
+        try await ClusterResolver(in: Rehearsal(beside: original).repository(of: declared, cluster)).resolvedToInspect(
+            cluster
+        )
     }
 
     /// Decides which current specs to delete.

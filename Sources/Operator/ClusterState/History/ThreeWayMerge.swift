@@ -1,29 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
-import Core
+package import Core
 
 /// Combines two versions of a document that were made from the same base.
 ///
 /// Maps and lists of named maps are merged part by part; any other list is one value.
-struct ThreeWayMerge {
+package struct ThreeWayMerge {
     /// A field that both sides have changed, in different ways.
-    struct Conflict: Equatable {
+    package struct Conflict: Equatable {
         let path: SpecPath
         let base: JSONValue?
         let ours: JSONValue?
         let theirs: JSONValue?
 
-        var line: String {
+        package var line: String {
             let texts = [base, theirs, ours].map { FieldChange.text($0, at: path) }
             return "\(path): was \(texts[0]), theirs is \(texts[1]), yours is \(texts[2])"
         }
     }
 
     /// The changes of both sides; ours where they conflict.
-    private(set) var merged = JSONValue.null
-    private(set) var conflicts: [Conflict] = []
+    package private(set) var merged = JSONValue.null
+    package private(set) var conflicts: [Conflict] = []
 
-    init(base: JSONValue, ours: JSONValue, theirs: JSONValue) {
+    package init(base: JSONValue, ours: JSONValue, theirs: JSONValue) {
         merged = merge(base, ours, theirs, at: SpecPath()) ?? ours
     }
 

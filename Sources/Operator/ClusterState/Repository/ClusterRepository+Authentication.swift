@@ -7,14 +7,14 @@ package import StateStore
 
 extension ClusterRepository {
     /// Accepts the specs, keysets and secrets as they are, once, and requires an authentication code from then on.
-    func requireCodes(of cluster: String) async throws {
+    package func requireCodes(of cluster: String) async throws {
         guard try await keyringPlace(of: cluster).existing().requiresCodes != true else { return }
         try await addCodes(to: writtenByOperators(of: cluster))
         try await changeKeyring(of: cluster) { $0.requiresCodes = true }
     }
 
     /// Requires codes on reports and on etcd's records from now on, which every machine writes by now.
-    func requireMachineKeys(of cluster: String) async throws {
+    package func requireMachineKeys(of cluster: String) async throws {
         let keyring = try await keyringPlace(of: cluster).existing()
         // Once another operator has done this, a record without a code is a forgery.
         if try keyring.key(of: .controlPlane).authenticatesEtcd != true,
@@ -27,7 +27,7 @@ extension ClusterRepository {
     }
 
     /// The declared machines whose nodeup has not reported with a key from a keyring.
-    func machines(of cluster: ResolvedCluster, unknownTo keyring: Keyring) async throws -> [String] {
+    package func machines(of cluster: ResolvedCluster, unknownTo keyring: Keyring) async throws -> [String] {
         let keys = try cluster.machines.map {
             try ClusterLayout(clusterName: cluster.name).status(of: "nodeup", on: $0.name)
         }
@@ -87,7 +87,7 @@ extension ClusterRepository {
         }
     }
 
-    func changeKeyring(of cluster: String, _ change: (inout Keyring) async throws -> Void) async throws {
+    package func changeKeyring(of cluster: String, _ change: (inout Keyring) async throws -> Void) async throws {
         let location = keyringPlace(of: cluster)
         guard var found = try await location.loadToChange() else { throw KeyringError.unmade(cluster: cluster) }
         try await change(&found.keyring)
@@ -142,7 +142,7 @@ extension ClusterRepository {
 
 extension Failure {
     /// The failure for an object that an `AuthenticatedStore` has rejected.
-    init(rejecting key: StoreKey, in store: any StateStore) {
+    package init(rejecting key: StoreKey, in store: any StateStore) {
         let otherwise =
             ProtectedObject(at: key) == .spec ? "write it again with kopslite replace --force -f FILE" : "move it away"
         self.init(

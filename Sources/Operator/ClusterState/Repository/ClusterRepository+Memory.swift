@@ -30,7 +30,7 @@ extension ClusterRepository {
     }
 
     /// Changes keysets or secrets, and remembers the objects that this replaces.
-    func superseding(in cluster: String, _ change: () async throws -> Void) async throws {
+    package func superseding(in cluster: String, _ change: () async throws -> Void) async throws {
         let before = Set(try await sealedDigests(of: cluster).values)
         try await change()
         let gone = before.subtracting(try await sealedDigests(of: cluster).values)

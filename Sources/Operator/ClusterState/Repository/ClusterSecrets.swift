@@ -35,14 +35,14 @@ package struct PublishedKeys: Sendable, Equatable {
 
 /// A cluster's keysets and secrets, opened with its keyring.
 package struct ClusterSecrets {
-    let store: any StateStore
+    package let store: any StateStore
     package let layout: ClusterLayout
     package var keyring: Keyring
 
     /// The keysets that machines use, each with its newest known revision.
-    let revisions: [String: Int]
+    package let revisions: [String: Int]
 
-    init(store: any StateStore, layout: ClusterLayout, keyring: Keyring) async throws {
+    package init(store: any StateStore, layout: ClusterLayout, keyring: Keyring) async throws {
         self.store = store
         self.layout = layout
         self.keyring = keyring
@@ -75,7 +75,7 @@ package struct ClusterSecrets {
     /// All keysets that have been created, by name, with their private keys.
     ///
     /// - Throws: ``Failure`` `keyset-lost`, which names all that are lost.
-    func keysets() async throws -> [String: Keyset] {
+    package func keysets() async throws -> [String: Keyset] {
         var keysets: [String: Keyset] = [:]
         var lost: [(name: String, cause: (any Error)?)] = []
         for name in KeysetName.controlPlane {
@@ -143,7 +143,7 @@ package struct ClusterSecrets {
     }
 
     /// Writes the public part of a keyset.
-    func publish(_ keyset: Keyset) async throws {
+    package func publish(_ keyset: Keyset) async throws {
         try await store.write(try Self.encoded(keyset.publicPart), to: layout.keyset(keyset.name), when: .always)
     }
 

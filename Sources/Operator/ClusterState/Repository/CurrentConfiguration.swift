@@ -56,7 +56,7 @@ package struct CurrentConfiguration: Sendable {
     }
 
     /// The shared address of several API servers; `nil` if there is only one, which uses its machine's address.
-    var apiAddress: String? { nodes.values.lazy.compactMap(\.network.apiAddress).first }
+    package var apiAddress: String? { nodes.values.lazy.compactMap(\.network.apiAddress).first }
 
     /// The shared address to publish again; one that cannot be verified is only used if the cluster would choose the
     /// same.
@@ -71,7 +71,7 @@ package struct CurrentConfiguration: Sendable {
     var hasMachineKeys: Bool { number != nil && nodes.values.contains { $0.hasMachineKeys == true } }
 
     /// The names of the operators' secrets that machines receive.
-    var secrets: Set<String> { Set(nodes.values.flatMap(\.secrets)) }
+    package var secrets: Set<String> { Set(nodes.values.flatMap(\.secrets)) }
 
     /// The names of the etcd clusters that machines run; all possible ones if no control plane's configuration is left.
     package var etcdClusters: [String] {

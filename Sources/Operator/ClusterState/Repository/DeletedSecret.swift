@@ -19,7 +19,7 @@ package struct DeletedSecret {
     }
 
     /// Notes that no role is to have the secret, except for some.
-    func note(keptBy readers: [SecretReader] = []) async throws {
+    package func note(keptBy readers: [SecretReader] = []) async throws {
         try await store.write(encodeForStore(["keptBy": readers]), to: key, when: .always)
     }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import Clouds
+package import Clouds
 import ClusterAPI
 import Core
 package import Foundation
@@ -10,22 +10,22 @@ package import StateStore
 /// With files, a keyring in the store counts only once it has been moved out, since any writer could have put it there.
 package struct KeyringLocation: Sendable {
     /// A file, or a directory with one `<cluster>.keyring.json` per cluster; `nil` for the default.
-    let file: String?
+    package let file: String?
     /// The default; `nil` for the store.
     package let own: OperatorFiles?
     let store: any StateStore
     let layout: ClusterLayout
     /// `nil` if the store has no vault beside it.
-    var shared: SharedKeyring?
+    package var shared: SharedKeyring?
 
     /// A keyring, and the version that a change replaces.
-    struct Found {
-        var keyring: Keyring
+    package struct Found {
+        package var keyring: Keyring
         var version: ObjectVersion?
         /// `nil` if no file has it.
         var path: String?
         /// `nil` unless it is shared.
-        var entry: VaultEntry?
+        package var entry: VaultEntry?
 
         var isInStore: Bool { path == nil && entry == nil }
     }
@@ -39,7 +39,7 @@ package struct KeyringLocation: Sendable {
     ///
     /// - Throws: ``KeyringError/missing(cluster:place:)`` if the cluster has one that is not here;
     ///   ``CommandFailure`` if the store offers one.
-    func load() async throws -> Found? {
+    package func load() async throws -> Found? {
         if let found = try await read() { return found }
         if try await isBeforeFirstUpdate(), try await !hasAuthenticatedSpec() { return nil }
         // It may have been created since the first read.
@@ -135,7 +135,7 @@ package struct KeyringLocation: Sendable {
     }
 
     /// The keyring that the operator has without a vault.
-    func readOwn() async throws -> Found? {
+    package func readOwn() async throws -> Found? {
         if let found = try path.flatMap(read(at:)) { return found }
         guard file == nil else { return nil }
         guard own == nil else { return try await ofMovedStore() }
@@ -192,7 +192,7 @@ package struct KeyringLocation: Sendable {
     }
 
     /// Throws if all specs and certificates were written with another keyring, so that they are not taken for forgeries.
-    func refuseForeign(_ keyring: Keyring) async throws {
+    package func refuseForeign(_ keyring: Keyring) async throws {
         guard keyring.requiresCodes == true else { return }
         let authentication = keyring.authentication(by: .admin)
         var hasOtherCodes = false
@@ -351,7 +351,7 @@ package struct KeyringLocation: Sendable {
     /// Ten years, like the CAs.
     static let lifetime: TimeInterval = 10 * 365 * 86400
 
-    var path: String? {
+    package var path: String? {
         guard let file else { return own?.keyring }
         var isDirectory: ObjCBool = false
         guard FileManager.default.fileExists(atPath: file, isDirectory: &isDirectory), isDirectory.boolValue else {

@@ -10,6 +10,12 @@ package struct ObjectChanges: Sendable {
         package let before: StoredObject?
         /// The new bytes; `nil` to delete the object.
         package let after: [UInt8]?
+
+        package init(key: StoreKey, before: StoredObject?, after: [UInt8]?) {
+            self.key = key
+            self.before = before
+            self.after = after
+        }
     }
 
     /// In the order in which they are applied, without unchanged objects.

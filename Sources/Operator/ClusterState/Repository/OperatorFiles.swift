@@ -19,9 +19,9 @@ package struct OperatorFiles: Sendable {
     var keyring: String { "\(directory)/\(store).keyring.json" }
 
     /// Whether the keyring was meant for the secret manager, which has refused it; an empty file beside it says so.
-    var awaitsSharing: Bool { FileManager.default.fileExists(atPath: "\(keyring).unshared") }
+    package var awaitsSharing: Bool { FileManager.default.fileExists(atPath: "\(keyring).unshared") }
 
-    func set(awaitsSharing: Bool) throws {
+    package func set(awaitsSharing: Bool) throws {
         guard awaitsSharing != self.awaitsSharing else { return }
         guard awaitsSharing else { return try FileManager.default.removeItem(atPath: "\(keyring).unshared") }
         try PrivateFile("\(keyring).unshared").write([], isNew: true)
@@ -46,7 +46,7 @@ package struct OperatorFiles: Sendable {
     }
 
     /// Creates the directory; if that fails, writing a file there tells why.
-    func prepare() {
+    package func prepare() {
         try? FileManager.default.createDirectory(
             atPath: directory,
             withIntermediateDirectories: true,

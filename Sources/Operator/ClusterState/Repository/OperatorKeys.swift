@@ -2,7 +2,7 @@
 import Clouds
 import ClusterAPI
 import Core
-import StateStore
+package import StateStore
 
 /// Finds an operator's keys for each cluster in a store.
 package actor OperatorKeys: AuthenticationKeys {
@@ -49,7 +49,7 @@ package actor OperatorKeys: AuthenticationKeys {
         )
     }
 
-    func authentication(toRead kind: ProtectedObject, of cluster: String) async throws -> Authentication? {
+    package func authentication(toRead kind: ProtectedObject, of cluster: String) async throws -> Authentication? {
         guard let keyring = try await keyring(of: cluster) else { return nil }
         switch kind {
         case .report(let machine):
@@ -68,7 +68,7 @@ package actor OperatorKeys: AuthenticationKeys {
     }
 
     /// Specs and secrets name the generation that the view shows, since that is what their writer has checked them against.
-    func authenticator(
+    package func authenticator(
         toWrite kind: ProtectedObject,
         of cluster: String,
         in view: any StateStore
@@ -84,7 +84,7 @@ package actor OperatorKeys: AuthenticationKeys {
         }
     }
 
-    func note(_ change: OwnChange) {
+    package func note(_ change: OwnChange) {
         if deferred == nil { remember([change]) } else { deferred?.append(change) }
     }
 
@@ -164,7 +164,7 @@ package actor OperatorKeys: AuthenticationKeys {
     }
 
     /// The keyring; `nil` if it has not been created yet, and for etcd without Kubernetes, which never has one.
-    func required(for cluster: String) async throws -> Keyring? {
+    package func required(for cluster: String) async throws -> Keyring? {
         let location = location(of: cluster)
         if let keyring = try await keyring(of: cluster) {
             if !fitting.contains(cluster) { try await location.refuseForeign(keyring) }

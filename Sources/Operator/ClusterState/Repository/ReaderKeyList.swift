@@ -4,7 +4,7 @@ import Foundation
 package import StateStore
 
 /// The IDs of a role's reader keys in the store, from which an older copy of the keyring learns of a rotation.
-struct ReaderKeyList {
+package struct ReaderKeyList {
     private struct Document: Codable, Equatable {
         var keys: [String]
         var pending: String?
@@ -14,9 +14,15 @@ struct ReaderKeyList {
     /// More rotations than any cluster has.
     private static let limit = 1000
 
-    let reader: SecretReader
+    package let reader: SecretReader
     let store: any StateStore
     let keyring: Keyring
+
+    package init(reader: SecretReader, store: any StateStore, keyring: Keyring) {
+        self.reader = reader
+        self.store = store
+        self.keyring = keyring
+    }
 
     private var place: StoreKey {
         get throws { try ClusterLayout(clusterName: keyring.cluster).keyset(reader.keyset) }
@@ -26,7 +32,7 @@ struct ReaderKeyList {
     }
 
     /// The lists that lack a rotation, because it was interrupted after the keyring had changed.
-    static func outdated(in store: any StateStore, by keyring: Keyring) async throws -> [Self] {
+    package static func outdated(in store: any StateStore, by keyring: Keyring) async throws -> [Self] {
         var lists: [Self] = []
         for reader in roles where try keyring.key(of: reader).issuer != nil {
             let list = Self(reader: reader, store: store, keyring: keyring)
@@ -35,7 +41,7 @@ struct ReaderKeyList {
         return lists
     }
 
-    func publish() async throws { try await store.write(encodeForStore(own), to: place, when: .always) }
+    package func publish() async throws { try await store.write(encodeForStore(own), to: place, when: .always) }
 
     /// The keyring with the keys that the store names, if those are newer; an old copy of the list has no effect.
     func newer() async throws -> Keyring? {

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-import StateStore
+package import StateStore
 
 /// Rewrites what depends on a reader key that is about to be retired.
-struct ReaderKeyRetirement {
+package struct ReaderKeyRetirement {
     private let repository: ClusterRepository
 
-    init(in repository: ClusterRepository) { self.repository = repository }
+    package init(in repository: ClusterRepository) { self.repository = repository }
 
     /// Seals the secrets that a reader can open to the keys of a keyring, and to no others.
-    func reseal(for reader: SecretReader, to keyring: Keyring) async throws {
+    package func reseal(for reader: SecretReader, to keyring: Keyring) async throws {
         let secrets = SecretStore(store: repository.store, layout: ClusterLayout(clusterName: keyring.cluster))
         try await repository.superseding(in: keyring.cluster) {
             for role in ReaderKeyList.roles where reader == role || reader == .admin {
@@ -29,7 +29,7 @@ struct ReaderKeyRetirement {
     }
 
     /// Gives everything that a key has written the code of its successor in a keyring.
-    func replaceCodes(of key: ReaderKey, by keyring: Keyring) async throws {
+    package func replaceCodes(of key: ReaderKey, by keyring: Keyring) async throws {
         let (former, next) = (ObjectAuthenticator(key), ObjectAuthenticator(try keyring.key(of: key.reader)))
         for place in try await places(writtenBy: key.reader, of: keyring.cluster) {
             for triesLeft in (0..<8).reversed() {

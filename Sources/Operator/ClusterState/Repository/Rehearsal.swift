@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package import ClusterAPI
-package import Foundation
+import Foundation
 package import StateStore
 
 /// Makes stores in memory that stand for a real one, so that a change can be tried before anything is written.
@@ -27,7 +27,9 @@ package struct Rehearsal {
 
     /// A repository with the specs of a cluster, by names such as `spec/cluster.json`.
     package func repository(of specs: [String: [UInt8]], _ cluster: String) async throws -> ClusterRepository {
-        try await repository(holding: Dictionary(uniqueKeysWithValues: specs.map { (try StoreKey("\(cluster)/\($0)"), $1) }))
+        try await repository(
+            holding: Dictionary(uniqueKeysWithValues: specs.map { (try StoreKey("\(cluster)/\($0)"), $1) })
+        )
     }
 
     /// The cluster that some specs declare.

@@ -59,7 +59,7 @@ package struct ReplayCheck {
     }
 
     /// The same for what is copied together with the published specs.
-    func failureOfSecrets() async throws -> CommandFailure? {
+    package func failureOfSecrets() async throws -> CommandFailure? {
         if let failure = try await superseded() { return failure }
         return try await failure(since: repository.generations(of: name).current()) {
             ProtectedObject(at: $0) == .secret
@@ -109,7 +109,7 @@ package struct ReplayCheck {
     }
 
     /// Says that the head is missing or older than one that this operator has seen; `nil` if it is neither.
-    func olderHead() async throws -> CommandFailure? {
+    package func olderHead() async throws -> CommandFailure? {
         guard let seen = try await repository.memory(of: name).newest?.generation else { return nil }
         let current = try? await repository.generations(of: name).head()?.head.generation
         return (current ?? 0) >= seen

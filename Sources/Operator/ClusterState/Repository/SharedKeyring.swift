@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-import Clouds
+package import Clouds
 import Core
-import StateStore
+package import StateStore
 
 /// One cluster's keyring in a vault, which counts before the copies that operators have in files.
-struct SharedKeyring {
+package struct SharedKeyring {
     private let keyrings: SharedKeyrings
     private let cluster: String
     private let vault: any KeyringVault
@@ -16,13 +16,13 @@ struct SharedKeyring {
     }
 
     /// Whether a command of the operator's keeps it.
-    var isHelper: Bool { keyrings.cloud == nil }
+    package var isHelper: Bool { keyrings.cloud == nil }
 
     /// The place, for messages.
-    func place() async -> String { (try? await vault.place()) ?? "the secret manager" }
+    package func place() async -> String { (try? await vault.place()) ?? "the secret manager" }
 
     /// The keyring; `nil` if the vault has none.
-    func read() async throws -> KeyringLocation.Found? {
+    package func read() async throws -> KeyringLocation.Found? {
         guard let entry = try await keyrings.entry(of: cluster), !entry.isEmpty else { return nil }
         try StoredFormat.check(entry.bytes, of: await place())
         do {
@@ -33,7 +33,7 @@ struct SharedKeyring {
     }
 
     /// The shared keyring if there is one, or else the operator's copy; reading never needs the vault.
-    func read(insteadOf local: KeyringLocation.Found?) async throws -> KeyringLocation.Found? {
+    package func read(insteadOf local: KeyringLocation.Found?) async throws -> KeyringLocation.Found? {
         let shared: KeyringLocation.Found?
         do {
             shared = try await read()
@@ -75,7 +75,7 @@ struct SharedKeyring {
     }
 
     /// Writes a keyring in place of the one that was read, and returns it as copies have to be; `nil` after a lost race.
-    func write(_ keyring: Keyring, replacing entry: VaultEntry?) async throws -> Keyring? {
+    package func write(_ keyring: Keyring, replacing entry: VaultEntry?) async throws -> Keyring? {
         var keyring = keyring
         keyring.isShared = isHelper ? nil : true
         var former = entry
@@ -92,7 +92,7 @@ struct SharedKeyring {
     }
 
     /// Removes it from a cloud, unless it has changed since it was read.
-    func remove(_ entry: VaultEntry) async throws {
+    package func remove(_ entry: VaultEntry) async throws {
         guard let vault = vault as? any CloudVault else { return }
         guard try await vault.write(VaultEntry.placeholder, replacing: entry) else { throw await lostRace() }
         try await vault.remove()
@@ -117,7 +117,7 @@ struct SharedKeyring {
         }
     }
 
-    func lostRace() async -> CommandFailure {
+    package func lostRace() async -> CommandFailure {
         CommandFailure(
             "somebody else has just changed the keyring in \(await place()), so your change was not made",
             remedy: "see the keys with kopslite get keypairs \(cluster), and run the command again"
@@ -135,14 +135,14 @@ struct SharedKeyring {
 
 extension Keyring {
     /// Whether two keyrings differ at most in where they are kept.
-    func hasKeys(of other: Keyring) -> Bool {
+    package func hasKeys(of other: Keyring) -> Bool {
         var other = other
         other.isShared = isShared
         return self == other
     }
 
     /// Whether this is a later state of another keyring.
-    func succeeds(_ other: Keyring) -> Bool {
+    package func succeeds(_ other: Keyring) -> Bool {
         let own = Set((readers + (retired ?? [])).map(\.id))
         return revision ?? 0 > other.revision ?? 0 && other.keys(of: .admin).allSatisfy { own.contains($0.id) }
     }

@@ -141,7 +141,7 @@ package struct FollowProgress: Sendable {
     }
 
     /// The machines that have not applied the generation yet.
-    var waiting: [String] { rows.filter { !$0.hasFollowed }.map(\.machine) }
+    package var waiting: [String] { rows.filter { !$0.hasFollowed }.map(\.machine) }
 
     /// Why protokube keeps former settings, once it has had the time to see those that nodeup has applied.
     private static func rejection(by protokube: AgentStatus?, after nodeup: AgentStatus?) -> AgentFailure? {

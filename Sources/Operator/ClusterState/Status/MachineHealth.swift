@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package import Clouds
 package import ClusterAPI
-import EtcdRecords
+package import EtcdRecords
 package import FoundationEssentials
 
 /// The state of machines according to their cloud and their last reports.
@@ -12,7 +12,7 @@ package struct MachineHealth: Sendable {
     /// The current time, for the age of reports.
     let now: Date
     /// How their cloud works; `nil` if the spec cannot be read.
-    let cloud: CloudFacts?
+    package let cloud: CloudFacts?
 
     package init(launched: [CloudInventory.Machine], board: StatusBoard, now: Date, cloud: CloudFacts?) {
         self.launched = launched
@@ -38,7 +38,7 @@ package struct MachineHealth: Sendable {
     /// Why a member is not running on a machine; `nil` if it is.
     ///
     /// The member's own report remains when its machine is gone, so it is not enough.
-    func trouble(of report: MemberReport?, on machine: String?) -> Trouble? {
+    package func trouble(of report: MemberReport?, on machine: String?) -> Trouble? {
         let controlPlanes = launched.filter { $0.role == .controlPlane }
         if let found = controlPlanes.first(where: { $0.name == machine }) {
             if found.state != "running" { return .isStopped }

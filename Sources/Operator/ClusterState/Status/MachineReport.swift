@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-import ClusterAPI
+package import ClusterAPI
 import Core
-import StateStore
+package import StateStore
 
 /// The one way from what a machine has written to what a command believes of it.
 ///
 /// Numbers are bounded by the reports' own decoders.
-enum MachineReport {
+package enum MachineReport {
     /// In bytes; the longest reports of a real machine have a twentieth of it.
     private static let sizeLimit = 1 << 20
     /// The longest text, in bytes.
@@ -15,7 +15,7 @@ enum MachineReport {
     private static let findingLimit = 32
 
     /// An agent's status; `nil` unless it can be read, and speaks for the machine and the role of its writer.
-    static func status(in object: StoredObject, at key: StoreKey, withSpans: Bool = false) -> AgentStatus? {
+    package static func status(in object: StoredObject, at key: StoreKey, withSpans: Bool = false) -> AgentStatus? {
         guard let bytes = bounded(object.bytes), var report = try? AgentStatus(parsing: bytes, withSpans: withSpans),
             key.parts.dropFirst(2) == [report.instance, "\(report.agent).json"]
         else { return nil }
@@ -26,7 +26,9 @@ enum MachineReport {
             report.health?.warnings = Array(health.warnings.prefix(findingLimit))
         }
         // Agents of 0.5.0 name that generation only in their words.
-        if report.featureLevel == FeatureLevel.predecessor, let words = report.failure?.hint.firstMatch(of: /revert (\d+) --name/) {
+        if report.featureLevel == FeatureLevel.predecessor,
+            let words = report.failure?.hint.firstMatch(of: /revert (\d+) --name/)
+        {
             report.failure?.revertTo = Int(words.1)
         }
         guard object.isFromWorker else { return report }

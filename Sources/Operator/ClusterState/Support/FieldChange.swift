@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 import CloudObjects
-import ClusterAPI
-import Convergence
-import Core
+package import ClusterAPI
+package import Convergence
+package import Core
 import Foundation
 
 /// A field that differs between two versions of a document.
-struct FieldChange: Equatable {
-    let path: SpecPath
+package struct FieldChange: Equatable {
+    package let path: SpecPath
     /// `nil` if the field is added.
-    let old: JSONValue?
+    package let old: JSONValue?
     /// `nil` if the field is removed.
-    let new: JSONValue?
+    package let new: JSONValue?
 
     /// The smallest fields that differ.
-    static func between(_ old: JSONValue?, and new: JSONValue?, at path: SpecPath = SpecPath()) -> [Self] {
+    package static func between(_ old: JSONValue?, and new: JSONValue?, at path: SpecPath = SpecPath()) -> [Self] {
         guard old != new else { return [] }
         let (before, after) = (NamedParts(old), NamedParts(new))
         guard let parts = after ?? before, areComparable(old, new) else {
@@ -35,7 +35,7 @@ struct FieldChange: Equatable {
     }
 
     /// The change as a plan shows it; of a text of several lines, only those that differ.
-    var change: Change {
+    package var change: Change {
         let name = path.description.onOneLine
         let old = self.old.map { ChartSecrets.hidden(in: $0, below: path.names) }
         let new = self.new.map { ChartSecrets.hidden(in: $0, below: path.names) }
@@ -61,12 +61,12 @@ struct FieldChange: Equatable {
     }
 
     /// A spec's value as a message may show it.
-    static func text(_ value: JSONValue?, at path: SpecPath) -> String {
+    package static func text(_ value: JSONValue?, at path: SpecPath) -> String {
         text(value.map { ChartSecrets.hidden(in: $0, below: path.names) })
     }
 
     /// A value in one line of JSON.
-    static func text(_ value: JSONValue?) -> String {
+    package static func text(_ value: JSONValue?) -> String {
         guard let bytes = try? value?.encoded(pretty: false) else { return "not set" }
         return String(decoding: bytes, as: UTF8.self)
     }

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import ClusterAPI
-import ClusterState
+package import ClusterAPI
 import Foundation
 import StateStore
 import SystemPackage
@@ -20,7 +19,7 @@ package enum LocalStore {
     }
 
     /// The others could not manage etcd while the machine with the store is down.
-    static func refuseSecondControlPlane(
+    package static func refuseSecondControlPlane(
         at address: String,
         of cluster: ResolvedCluster,
         in repository: ClusterRepository
@@ -42,7 +41,7 @@ package enum LocalStore {
     }
 
     /// What `validate` says while the backups would be lost together with that disk.
-    static func warnings(of cluster: ResolvedCluster, in store: String) -> [ValidationReport.Problem] {
+    package static func warnings(of cluster: ResolvedCluster, in store: String) -> [ValidationReport.Problem] {
         guard store == url else { return [] }
         if let second = cluster.secondStores(beside: store)[cluster.etcd.name] {
             guard second.hasPrefix("file://"), device(of: String(second.dropFirst(7))) == device(of: directory) else {

@@ -23,10 +23,10 @@ package struct PrivateFile {
     /// What this process has taken out of pipes, which give it only once.
     private static let pipes = Mutex<[FilePath: [UInt8]]>([:])
 
-    var isPipe: Bool { (try? path.stat())?.type == .fifo }
+    package var isPipe: Bool { (try? path.stat())?.type == .fifo }
 
     /// Throws if what is written would be lost.
-    func refusePipe() throws {
+    package func refusePipe() throws {
         if isPipe {
             throw CommandFailure(
                 "this command writes \(path), which is a pipe",

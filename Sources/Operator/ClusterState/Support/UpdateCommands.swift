@@ -4,7 +4,7 @@
 package struct UpdateCommands: Sendable, Equatable {
     let clusterName: String
     /// Whether the update only publishes changes, so that these commands must not create machines either.
-    var leavesMachines = false
+    package var leavesMachines = false
     /// The options with which the update writes a template, each after a space.
     var template = ""
     /// The generation to revert to; `nil` if the update applies specs.

@@ -9,14 +9,14 @@ import PKI
 import StateStore
 
 /// Access to a cluster's API server with a new certificate from its CA, at its published address.
-struct ControlPlaneAccess {
+package struct ControlPlaneAccess {
     let repository: ClusterRepository
     let cluster: ResolvedCluster
     let now: Date
     /// The operator, as in ``World/author``.
     let author: String
     /// The addresses at which operators reach machines, by those that the machines know.
-    var publicAddresses: [String: String] = [:]
+    package var publicAddresses: [String: String] = [:]
     /// The DNS name of the load balancer through which operators reach them instead.
     var balancer: String?
     /// The endpoint that the operator has named.
@@ -114,7 +114,7 @@ extension World {
         try await controlPlaneAccess(to: cluster, in: repository).credentials(lifetime: lifetime)
     }
 
-    func controlPlaneAccess(
+    package func controlPlaneAccess(
         to cluster: ResolvedCluster,
         in repository: ClusterRepository
     ) async throws -> ControlPlaneAccess {

@@ -80,8 +80,10 @@ package struct LiveWorld: World {
     }
 
     /// A client for the addresses that the control plane has published.
-    package func kubeAPI(of cluster: ResolvedCluster, in repository: ClusterRepository) async throws -> any KubernetesAPI
-    {
+    package func kubeAPI(
+        of cluster: ResolvedCluster,
+        in repository: ClusterRepository
+    ) async throws -> any KubernetesAPI {
         try await controlPlaneAccess(to: cluster, in: repository).client(http)
     }
 }

@@ -81,21 +81,6 @@ package protocol KubernetesAPI: Sendable {
     func exec(_ command: [String], inPod path: String) async throws -> String
 }
 
-extension KubernetesAPI {
-    /// Throws; for clients that only handle objects.
-    package func text(at path: String) async throws -> String { throw CommandFailure("this client cannot read files") }
-
-    /// Throws; for clients that only handle objects.
-    package func log(ofPod path: String) async throws -> String {
-        throw CommandFailure("this client cannot read the logs of pods")
-    }
-
-    /// Throws; for clients that only handle objects.
-    package func exec(_ command: [String], inPod path: String) async throws -> String {
-        throw CommandFailure("this client cannot run commands in pods")
-    }
-}
-
 /// The credentials in a kubeconfig.
 package struct AdminCredentials: Sendable, CustomStringConvertible {
     /// The API server's URL, such as `https://api.demo.example.com`.

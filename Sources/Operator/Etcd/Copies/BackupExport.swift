@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
+package import ClusterState
 import Core
 package import EtcdRecords
 package import Foundation

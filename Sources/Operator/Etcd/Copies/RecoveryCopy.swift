@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import Core
+package import ClusterState
 package import Foundation
 import StateStore
 

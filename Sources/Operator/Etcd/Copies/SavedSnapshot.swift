@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import Core
+import ClusterState
 package import EtcdRecords
 package import Foundation
 package import StateStore

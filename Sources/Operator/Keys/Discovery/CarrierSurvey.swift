@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-import Clouds
 package import ClusterAPI
-import Core
+package import ClusterState
 import Discovery
+import KubeAPI
 import StateStore
 
 /// What each carrier says about the API servers, beside what the signed records say.

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import Clouds
 package import ClusterAPI
+package import ClusterState
 import Core
 import Discovery
+import KubeAPI
 import Platform
 import Processes
 import StateStore

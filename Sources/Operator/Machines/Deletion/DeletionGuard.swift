@@ -23,7 +23,7 @@ package struct DeletionGuard: Sendable {
     private let repository: ClusterRepository
     private let world: any World
     /// The machines that may go while the API does not answer, because the cloud has them drained.
-    var drainedByCloud: Set<String> = []
+    package var drainedByCloud: Set<String> = []
 
     package init(
         of machines: [CloudInventory.Machine],
@@ -94,7 +94,7 @@ package struct DeletionGuard: Sendable {
     /// - Throws: ``CommandFailure`` if a machine has to stay.
     package func drain(
         _ names: [String],
-        within limit: Duration = RolloutOptions().drainTimeout,
+        within limit: Duration = NodeDrain.timeout,
         isOptional: Bool = false,
         progress: (String) -> Void
     ) async throws {
@@ -215,5 +215,5 @@ package struct DeletionGuard: Sendable {
 
 extension CloudInventory.Machine {
     /// A machine in any other state, such as one whose address the cloud does not know, may be running pods.
-    var isStopped: Bool { state == "stopped" }
+    package var isStopped: Bool { state == "stopped" }
 }

@@ -2,7 +2,6 @@
 package import Clouds
 package import ClusterAPI
 package import ClusterState
-import Core
 import HTTP
 import KubeAPI
 

@@ -2,6 +2,7 @@
 package import Clouds
 import ClusterAPI
 package import ClusterState
+import Etcd
 import StateStore
 
 /// The deletion of one machine, or of what it has left behind, at an operator's request.
@@ -15,7 +16,7 @@ package struct MachineDeletion {
     /// Whether its twin has its place, so that it will not be created again.
     private let isTwin: Bool
     private let remains: MachineLeftovers
-    private let launcher: any Launcher
+    private let launching: Launching
 
     /// Checks that a machine may be deleted; `nil` if there is no trace of it.
     package init?(
@@ -36,7 +37,8 @@ package struct MachineDeletion {
             now: world.now
         )
         self.machine = machine
-        launcher = (repository.providers.named(cloud.name) ?? repository.providers.embedded).facts.launcher
+        let facts = (repository.providers.named(cloud.name) ?? repository.providers.embedded).facts
+        launching = facts.launching
         isThere = launched.contains { $0.name == machine }
         let isKnown = if isThere { true } else { try await remains.exist(of: machine) }
         guard isKnown else { return nil }
@@ -48,7 +50,7 @@ package struct MachineDeletion {
         duties = try await Self.duties(
             of: machine,
             isDeclared: isDeclared,
-            until: launcher.comeback,
+            until: facts.launcher.comeback,
             launched,
             cluster,
             in: repository,
@@ -66,7 +68,7 @@ package struct MachineDeletion {
         // A machine can be deleted while no API server answers.
         let left = try await remains.remove(of: [machine])
         // A declared machine is created again with the same name, and takes over its Node.
-        return isDeclared && cluster.launching.providesMachines ? [] : left
+        return isDeclared && launching.providesMachines ? [] : left
     }
 
     /// What deleting a machine means for etcd, one line for each of its members.

@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-import ClusterAPI
-import ClusterState
+package import ClusterAPI
+package import ClusterState
 import Core
+import Etcd
 import EtcdRecords
 import FoundationEssentials
 import StateStore
 
 /// What a deleted machine leaves behind: its reports, the address of its API server, its etcd member's report and its
 /// Node.
-struct MachineLeftovers: Sendable {
+package struct MachineLeftovers: Sendable {
     let clusterName: String
     let store: any StateStore
     let kubeAPI: @Sendable () async throws -> any KubernetesAPI
@@ -32,7 +33,7 @@ struct MachineLeftovers: Sendable {
     ///     another machine.
     /// - Returns: A line for each Node that remains, with the command that deletes it.
     /// - Throws: ``StoreError``, ``RegisterError``.
-    func remove(of machines: [String], tries: Int = 1) async throws -> [String] {
+    package func remove(of machines: [String], tries: Int = 1) async throws -> [String] {
         for machine in machines { try await forget(machine) }
         var left = machines[...]
         var reason = ""
@@ -59,7 +60,7 @@ struct MachineLeftovers: Sendable {
     private static func node(_ machine: String) -> String { "/api/v1/nodes/\(machine)" }
 
     /// Deletes the machine's reports, which would otherwise be taken for those of its successor.
-    func forget(_ machine: String) async throws {
+    package func forget(_ machine: String) async throws {
         // First, since the machine's status tells when its members last served.
         for name in EtcdClusterConfig.names { try await forget(machine, in: EtcdPlace(clusterName, name, in: store)) }
         for key in try await store.list(layout.statuses(on: machine)) { try await store.remove(key, when: .always) }
@@ -94,7 +95,7 @@ struct MachineLeftovers: Sendable {
 }
 
 extension MachineLeftovers {
-    init(of cluster: ResolvedCluster, in repository: ClusterRepository, _ world: any World) {
+    package init(of cluster: ResolvedCluster, in repository: ClusterRepository, _ world: any World) {
         self.init(
             clusterName: cluster.name,
             store: repository.store,

@@ -1,42 +1,50 @@
 // SPDX-License-Identifier: Apache-2.0
-import ClusterState
-import Core
-import Eviction
-import FoundationEssentials
+package import ClusterState
+package import Core
+package import Eviction
+package import FoundationEssentials
 import KubeAPI
-import NodeAPI
-import NodeBuilders
+package import NodeAPI
 import Turns
 
 /// What the CLI does to Nodes, with its side of the ``Drain``.
-struct NodeDrain {
+package struct NodeDrain {
     static let annotation = NodeAnnotation.updateCordon
     /// The annotation with which anybody can have a node replaced, as in kops.
     package static let needsUpdate = "kops.k8s.io/needs-update"
+    /// How long pods may take to leave, unless the operator says.
+    package static let timeout = Duration.seconds(900)
     /// What to do about a pod that has not left in time.
-    static let remedy = "no machine was deleted; let the pod leave, for example by relaxing its PodDisruptionBudget"
+    package static let remedy =
+        "no machine was deleted; let the pod leave, for example by relaxing its PodDisruptionBudget"
 
-    let api: any KubernetesAPI
-    var now: () -> Date = { Date() }
-    var policy = DrainPolicy()
+    package let api: any KubernetesAPI
+    var now: () -> Date
+    var policy: DrainPolicy
 
-    static func isCordonedForUpdate(_ node: JSONValue) -> Bool {
+    package init(api: any KubernetesAPI, now: @escaping () -> Date = { Date() }, policy: DrainPolicy = DrainPolicy()) {
+        self.api = api
+        self.now = now
+        self.policy = policy
+    }
+
+    package static func isCordonedForUpdate(_ node: JSONValue) -> Bool {
         node["metadata"]?["annotations"]?.object?.keys.contains(annotation) == true
     }
 
     /// A Node; `nil` if there is none.
-    func node(_ name: String) async throws -> JSONValue? {
+    package func node(_ name: String) async throws -> JSONValue? {
         let node = try await api.get(Self.path(name))
         return node.object == nil ? .none : .some(node)
     }
 
     /// All Nodes, by name.
-    func nodes() async throws -> [String: JSONValue] {
+    package func nodes() async throws -> [String: JSONValue] {
         let nodes = try await api.get("/api/v1/nodes")["items"]?.array ?? []
         return nodes.reduce(into: [:]) { $0[$1["metadata"]?["name"]?.string ?? ""] = $1 }
     }
 
-    func pods(on name: String) async throws -> [JSONValue] { try await eviction.pods(on: name) }
+    package func pods(on name: String) async throws -> [JSONValue] { try await eviction.pods(on: name) }
 
     /// Keeps new pods away from a node, if it exists.
     func cordon(_ name: String) async throws { try await drain.cordon(name) }
@@ -45,7 +53,7 @@ struct NodeDrain {
     ///
     /// - Returns: The seconds that load balancers need to use the node again; `nil` if it has not left any.
     @discardableResult
-    func uncordon(_ name: String, isReplaced: Bool = false) async throws -> Int? {
+    package func uncordon(_ name: String, isReplaced: Bool = false) async throws -> Int? {
         let others =
             [NodeAnnotation.reboot, TrialNode.holdAnnotation]
             + (isReplaced ? [Self.needsUpdate, Trial.annotation, Trial.formerAnnotation] : [])
@@ -53,10 +61,10 @@ struct NodeDrain {
     }
 
     /// Takes only the drain back, so that the node still leaves a change to the rolling update.
-    func takeBack(_ name: String) async throws { try await drain.takeBack(name) }
+    package func takeBack(_ name: String) async throws { try await drain.takeBack(name) }
 
     /// Names the kubelet settings that a node has to leave to a rolling update; `nil` for none.
-    func hold(_ name: String, node: JSONValue?, settings: String?) async throws {
+    package func hold(_ name: String, node: JSONValue?, settings: String?) async throws {
         guard let node, node.annotation(TrialNode.holdAnnotation) != settings else { return }
         var marks = [TrialNode.holdAnnotation: settings.map(JSONValue.string) ?? .null]
         marks[TurnCall.annotation] = settings == nil ? .some("released") : .some(.null)
@@ -64,16 +72,16 @@ struct NodeDrain {
     }
 
     /// Tells a drained machine to end a boot.
-    func reboot(_ name: String, ending boot: String) async throws {
+    package func reboot(_ name: String, ending boot: String) async throws {
         try await api.merge(NodeAnnotation.ordering(rebootOf: boot), into: Self.path(name))
     }
 
-    func delete(_ name: String) async throws { try await api.delete(Self.path(name)) }
+    package func delete(_ name: String) async throws { try await api.delete(Self.path(name)) }
 
     /// Takes the next step of the drain of some nodes.
     ///
     /// A node that is to be deleted and is not ready serves nobody, so no budget keeps its pods.
-    func empty(_ names: [String], deleting doomed: Set<String>) async throws -> Drain.State {
+    package func empty(_ names: [String], deleting doomed: Set<String>) async throws -> Drain.State {
         let state = try await drain.advance(names)
         guard case .blocked = state else { return state }
         var working = names
@@ -102,7 +110,7 @@ struct NodeDrain {
 
 extension World {
     /// The time for drains, which does not jump when this computer's clock is set.
-    func drainClock() -> () -> Date {
+    package func drainClock() -> () -> Date {
         let start = now
         let elapsed = stopwatch()
         return { start.addingTimeInterval(elapsed() / .seconds(1)) }
@@ -111,7 +119,7 @@ extension World {
 
 extension NodeDrain {
     /// What to tell an operator if a drain could not be taken back.
-    static func stillCordoned(_ machine: String, after error: any Error) -> String {
+    package static func stillCordoned(_ machine: String, after error: any Error) -> String {
         let reason = CommandFailure.lines(of: error).joined(separator: "; ")
         return
             "warning: \(machine) is still cordoned, and out of load balancers: \(reason); run kubectl uncordon \(machine)"

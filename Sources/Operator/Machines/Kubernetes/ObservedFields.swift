@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-import KubeAPI
+package import KubeAPI
 
 /// The fields that `validate` decodes of the lists that grow with a cluster; any other reads as absent.
 ///
 /// Most of a Node is its images and managed fields, and most of a Pod is its volumes, variables and managed fields.
-enum ObservedFields {
-    static let node: FieldMask = [
+package enum ObservedFields {
+    package static let node: FieldMask = [
         "metadata": ["name": .all, "labels": .all],
         "spec": ["unschedulable": .all, "taints": ["key": .all]],
         "status": ["conditions": condition, "nodeInfo": ["kubeletVersion": .all, "containerRuntimeVersion": .all]],
     ]
 
-    static let pod: FieldMask = [
+    package static let pod: FieldMask = [
         "metadata": [
             "name": .all, "namespace": .all, "labels": .all, "creationTimestamp": .all, "deletionTimestamp": .all,
             "ownerReferences": ["kind": .all],
@@ -23,12 +23,12 @@ enum ObservedFields {
         ],
     ]
 
-    static let endpointSlice: FieldMask = [
+    package static let endpointSlice: FieldMask = [
         "metadata": ["namespace": .all, "labels": .all, "managedFields": ["time": .all]],
         "endpoints": ["addresses": .all, "conditions": .all, "targetRef": ["name": .all]],
     ]
 
-    static let lease: FieldMask = [
+    package static let lease: FieldMask = [
         "metadata": ["name": .all],
         "spec": ["renewTime": .all, "leaseDurationSeconds": .all],
     ]

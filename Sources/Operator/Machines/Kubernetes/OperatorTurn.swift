@@ -1,17 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-import ClusterAPI
-import ClusterState
+package import ClusterAPI
+package import ClusterState
 import Core
 import FoundationEssentials
-import KubeAPI
-import Turns
+package import Turns
 
 /// The control planes' turn, as the CLI takes it before it deletes or reboots one.
-struct OperatorTurn {
+package struct OperatorTurn {
     private let turn: ControlPlaneTurn
 
     /// `nil` for fewer than three control planes, of which none can be spared anyway.
-    init?(of cluster: ResolvedCluster, through api: any KubernetesAPI, _ world: any World) {
+    package init?(of cluster: ResolvedCluster, through api: any KubernetesAPI, _ world: any World) {
         guard cluster.etcd.etcdMembers.count >= 3 else { return nil }
         var turn = ControlPlaneTurn(api: OperatorAPI(api: api)) { world.now }
         turn.survey = { try await Self.survey(through: api) }
@@ -19,11 +18,11 @@ struct OperatorTurn {
     }
 
     /// The turn is not renewed: once the machine is down, the live check keeps the others waiting.
-    func take(for purpose: Turn.Purpose, on machine: String, at address: String) async throws -> Obstacle? {
+    package func take(for purpose: Turn.Purpose, on machine: String, at address: String) async throws -> Obstacle? {
         try await turn.take(for: purpose, on: machine, at: address)
     }
 
-    func giveBack(_ purpose: Turn.Purpose, on machine: String) async throws {
+    package func giveBack(_ purpose: Turn.Purpose, on machine: String) async throws {
         try await turn.giveBack(purpose, on: machine)
     }
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-import ClusterState
-import Core
+package import ClusterState
+package import Core
 
 /// Checks the pods that a cluster requires.
-enum PodHealth {
+package enum PodHealth {
     private static let criticalClasses = ["system-cluster-critical", "system-node-critical"]
 
     /// Whether a pod, or a template of pods, has a priority class of the system.
@@ -12,7 +12,7 @@ enum PodHealth {
     }
 
     /// What is wrong with a pod; `nil` if it works or is not required.
-    static func problem(of pod: JSONValue) -> ValidationReport.Problem? {
+    package static func problem(of pod: JSONValue) -> ValidationReport.Problem? {
         let namespace = pod["metadata"]?["namespace"]?.string ?? ""
         let name = pod["metadata"]?["name"]?.string ?? ""
         let priority = pod["spec"]?["priorityClassName"]?.string ?? ""

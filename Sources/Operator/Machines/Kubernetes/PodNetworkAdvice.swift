@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-import ClusterAPI
+package import ClusterAPI
 
 /// Explains a node that has no pod network.
-struct PodNetworkAdvice {
+package struct PodNetworkAdvice {
     private let cluster: ResolvedCluster
 
-    init(of cluster: ResolvedCluster) { self.cluster = cluster }
+    package init(of cluster: ResolvedCluster) { self.cluster = cluster }
 
     /// What to say instead of kubelet's message, if a node waits for the pod network that an add-on or the operator brings.
-    func podNetworkAdvice(for message: String?) -> String? {
+    package func podNetworkAdvice(for message: String?) -> String? {
         guard cluster.network.hasExternalCNI == true, message?.contains("NetworkPluginNotReady") == true else {
             return nil
         }

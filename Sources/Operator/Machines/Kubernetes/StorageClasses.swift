@@ -1,16 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-import Addons
-import ClusterAPI
-import ClusterState
-import Core
+package import Core
 import KubeAPI
 import StateStore
 
-enum StorageClasses {
-    static let collection = "/apis/storage.k8s.io/v1/storageclasses"
+package enum StorageClasses {
+    package static let collection = "/apis/storage.k8s.io/v1/storageclasses"
 
     /// The names of those among some objects that are marked as the default.
-    static func defaults(among objects: [JSONValue]) -> [String] {
+    package static func defaults(among objects: [JSONValue]) -> [String] {
         objects.filter { $0.annotation("storageclass.kubernetes.io/is-default-class") == "true" }.map(\.objectName)
     }
 }

@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 import Addons
-import ClusterAPI
-import ClusterState
-import Core
+package import ClusterState
+package import Core
 import Eviction
 import KubeAPI
-import StateStore
+import NodeAPI
+package import StateStore
 
 /// The workloads of `kube-system`, and the pods that they should have but do not.
 ///
 /// What is wrong with a pod that exists is for ``PodHealth`` to say.
-struct SystemWorkloads: Sendable {
+package struct SystemWorkloads: Sendable {
     /// Identifies a Deployment or a DaemonSet.
-    struct Name: Sendable, Hashable {
+    package struct Name: Sendable, Hashable {
         var kind: String
         var name: String
 
@@ -20,17 +20,17 @@ struct SystemWorkloads: Sendable {
     }
 
     /// Those of the built-in add-ons, which have to exist.
-    var builtIn: Set<Name>
-    var objects: [Name: JSONValue] = [:]
-    var pods: [JSONValue] = []
+    package var builtIn: Set<Name>
+    package var objects: [Name: JSONValue] = [:]
+    package var pods: [JSONValue] = []
     /// The architecture of each node; it is only read if a built-in workload is for one of them.
     var architectures: [String: String] = [:]
 
     /// The Deployment of the cluster's DNS.
-    var dns: Name { builtIn.first(where: \.isDNS) ?? Name(kind: "Deployment", name: DNSPlacement.names[0]) }
+    package var dns: Name { builtIn.first(where: \.isDNS) ?? Name(kind: "Deployment", name: DNSPlacement.names[0]) }
 
     /// The workloads of the built-in add-ons in a generation; only DNS, which every cluster has, if it cannot be read.
-    static func builtIn(of generation: Generation?) async -> Set<Name> {
+    package static func builtIn(of generation: Generation?) async -> Set<Name> {
         guard let generation else { return [SystemWorkloads(builtIn: []).dns] }
         var names: Set<Name> = []
         for key in generation.manifest.objects.keys
@@ -49,7 +49,7 @@ struct SystemWorkloads: Sendable {
     }
 
     /// Asks the API server, and for the nodes only if the caller has not listed them.
-    static func read(
+    package static func read(
         from api: any KubernetesAPI,
         builtIn: Set<Name>,
         nodes: [JSONValue]? = nil
@@ -79,7 +79,7 @@ struct SystemWorkloads: Sendable {
     /// The built-in and the system-critical workloads that are missing or lack pods.
     ///
     /// The built-in DaemonSets belong on each of `nodes` that has their architecture.
-    func absences(on nodes: [String]) -> [ValidationReport.Problem] {
+    package func absences(on nodes: [String]) -> [ValidationReport.Problem] {
         let critical = objects.filter { PodHealth.isCritical($0.value["spec"]?["template"] ?? [:]) }.keys
         let names = builtIn.union(critical).sorted { ($0.kind, $0.name) < ($1.kind, $1.name) }
         return names.compactMap { name in absence(of: name, on: nodes).map { Self.problem(name, $0) } }
@@ -88,7 +88,7 @@ struct SystemWorkloads: Sendable {
     /// The static pods that some of a cluster's control planes lack.
     ///
     /// kubelet may take a minute to register the API server's pod, and an only one has shown that it runs by answering.
-    func missingStaticPods(on controlPlanes: [String], of total: Int) -> [ValidationReport.Problem] {
+    package func missingStaticPods(on controlPlanes: [String], of total: Int) -> [ValidationReport.Problem] {
         let components = (total > 1 ? ["kube-apiserver"] : []) + ["kube-controller-manager", "kube-scheduler"]
         let existing = Set(pods.map(\.objectName))
         var problems: [ValidationReport.Problem] = []
@@ -104,7 +104,7 @@ struct SystemWorkloads: Sendable {
     }
 
     /// Why the cluster's DNS has pods, but none that is ready on a node that works; `nil` if that is not so.
-    func dnsOutage(despite unreadyNodes: Set<String>) -> ValidationReport.Problem? {
+    package func dnsOutage(despite unreadyNodes: Set<String>) -> ValidationReport.Problem? {
         let replicas = pods.filter { DNSPlacement.isReplica($0) && $0.isLivePod }
         guard let pod = replicas.first else { return nil }
         if replicas.contains(where: { $0.isReady && !unreadyNodes.contains($0.podNode ?? "") }) { return nil }
@@ -119,7 +119,7 @@ struct SystemWorkloads: Sendable {
         )
     }
 
-    static func problem(_ name: Name, _ fault: String) -> ValidationReport.Problem {
+    package static func problem(_ name: Name, _ fault: String) -> ValidationReport.Problem {
         let subject = name.isDNS ? "the DNS Deployment" : name.kind
         return .init(kind: name.kind, name: "kube-system/\(name.name)", message: "\(subject) \"\(name.name)\" \(fault)")
     }

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-import Clouds
-import ClusterAPI
-import ClusterState
+package import Clouds
+package import ClusterAPI
+package import ClusterState
 import Core
 import StateStore
 
 extension DesiredCloud {
     /// A cluster's network and volumes, with the given machines.
-    init(
+    package init(
         _ cluster: ResolvedCluster,
         machines: [DesiredMachine],
         in repository: ClusterRepository,

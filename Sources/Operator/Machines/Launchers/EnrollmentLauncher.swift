@@ -8,11 +8,6 @@ import StateStore
 struct EnrollmentLauncher: Launcher {
     let comeback = "a machine with its data is enrolled"
 
-    /// The command that adds a machine to a group.
-    static func command(for group: String, of cluster: String) -> String {
-        "kopslite toolbox enroll \(cluster) --instance-group \(group) --host ADDRESS"
-    }
-
     func machines(_ machines: [ResolvedMachine], from renderer: MachineRenderer) -> [DesiredMachine] { [] }
 
     func requireReplaceable(_ machine: String, of cluster: String, reason: String) throws {
@@ -28,7 +23,7 @@ struct EnrollmentLauncher: Launcher {
     }
 
     func remedy(forShortGroup group: String, of cluster: String, hasMachines: Bool) -> String? {
-        "add one with \(Self.command(for: group, of: cluster))"
+        "add one with \(MachineAdvice(for: cluster, nil).enrolling(into: group))"
     }
 
     /// Kubernetes cannot revoke a certificate, so a deleted machine that still runs can register again.

@@ -3,6 +3,7 @@ import Clouds
 import ClusterAPI
 import ClusterState
 import Core
+import Keys
 import StateStore
 
 /// Leaves the launching to groups of the cloud, whose machines all get the same user-data.

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import Clouds
-import ClusterAPI
-import ClusterState
+package import ClusterAPI
+package import ClusterState
 import Core
 import FoundationEssentials
-import StateStore
+package import StateStore
 
 /// Keeps machines up to date that an earlier release has launched, whose digests also cover fields that change in place.
 ///
@@ -12,8 +12,8 @@ import StateStore
 ///
 /// - Shape: JSON; the object `launch-aliases.json` of a generation, if there are any. For each group it has the former
 ///   digests, by the part's name and today's digest.
-enum LaunchAliases {
-    static let objectName = "launch-aliases.json"
+package enum LaunchAliases {
+    package static let objectName = "launch-aliases.json"
 
     /// The fields of a group that earlier releases have counted too.
     private static let formerFields: [String: LaunchDigest.Part] = [
@@ -22,7 +22,7 @@ enum LaunchAliases {
     ]
 
     /// Those that a generation has, or that follow from its specs if an earlier release has published it.
-    static func of(
+    package static func of(
         _ generation: Generation?,
         for cluster: ResolvedCluster,
         in repository: ClusterRepository
@@ -45,7 +45,7 @@ enum LaunchAliases {
     }
 
     /// Those of a cluster as an earlier release has launched it.
-    static func of(_ cluster: ResolvedCluster) throws -> [String: [String: String]] {
+    package static func of(_ cluster: ResolvedCluster) throws -> [String: [String: String]] {
         var aliases: [String: [String: String]] = [:]
         for group in cluster.groups {
             var parts = LaunchSettings(of: group, in: cluster).parts

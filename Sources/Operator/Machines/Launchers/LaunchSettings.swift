@@ -2,6 +2,7 @@
 import Clouds
 import ClusterAPI
 import Core
+import HTTP
 
 /// The fields of a group and its cluster that a cloud's machine cannot change once it is launched.
 struct LaunchSettings {

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-import CloudObjects
-import Clouds
-import ClusterAPI
-import StateStore
+package import CloudObjects
+package import Clouds
+package import ClusterAPI
+package import StateStore
 
 /// What the CLI does for one of the four ways in which a cluster gets its machines; `Launching` has their traits.
 ///
 /// Updates, rolling updates and validation ask the launcher, and never which one it is. The defaults suit a cloud without
 /// groups, in which an update launches each machine under a name that follows from the spec.
-protocol Launcher: Sendable {
+package protocol Launcher: Sendable {
     // MARK: Launching
 
     /// Those of some machines that an update has to launch itself, with what they are launched from.
@@ -106,19 +106,25 @@ extension Launcher {
 }
 
 /// Where an update stands when it tells the cloud how to launch machines.
-struct LaunchContext {
+package struct LaunchContext {
     /// The store as the update has checked it.
     let store: any StateStore
     /// The machines that the update takes out of groups that have too many.
-    var retired: Set<String> = []
+    let retired: Set<String>
     /// What the update has yet to create.
-    var unknown: Set<GroupLaunch.Part> = []
+    package var unknown: Set<GroupLaunch.Part> = []
     /// Whether an earlier run has published the same specs.
-    var isRerun = false
+    let isRerun: Bool
+
+    package init(store: any StateStore, retired: Set<String> = [], isRerun: Bool = false) {
+        self.store = store
+        self.retired = retired
+        self.isRerun = isRerun
+    }
 }
 
 /// The ways in which instances leave a group of the cloud's.
-enum GroupWithdrawal {
+package enum GroupWithdrawal {
     /// The machine keeps running beside its successor.
     case detach(String)
     /// The machine is deleted, and its group gets smaller.
@@ -139,5 +145,5 @@ extension CloudFacts {
 }
 
 extension ResolvedCluster {
-    var launcher: any Launcher { facts.launcher }
+    package var launcher: any Launcher { facts.launcher }
 }

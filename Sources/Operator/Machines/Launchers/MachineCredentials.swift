@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import ClusterAPI
+package import ClusterAPI
 import ClusterState
-import Core
 import Foundation
 import ObjectStores
 import StateStore
@@ -10,11 +9,11 @@ import StateStore
 ///
 /// They are files in the format of AWS' shared credentials, in a directory and named after a machine, a group or a
 /// role. The first of these that exists is used.
-struct MachineCredentials {
+package struct MachineCredentials {
     let directory: String?
     private let environment: [String: String]
 
-    init(environment: [String: String]) {
+    package init(environment: [String: String]) {
         directory = environment["KOPSLITE_MACHINE_CREDENTIALS"]
         self.environment = environment
     }
@@ -22,7 +21,7 @@ struct MachineCredentials {
     /// A machine's credentials; `nil` if no directory is set.
     ///
     /// - Throws: ``CommandFailure`` if the directory has none for the machine.
-    func bytes(for machine: ResolvedMachine, store: String) throws -> [UInt8]? {
+    package func bytes(for machine: ResolvedMachine, store: String) throws -> [UInt8]? {
         guard let path = try file(for: machine), let bytes = try PrivateFile(path).read() else { return nil }
         return try CredentialExtract.file(for: store, from: bytes, named: path)
     }
@@ -46,7 +45,7 @@ struct MachineCredentials {
     /// The file with a machine's credentials.
     ///
     /// - Throws: As ``bytes(for:store:)``.
-    func file(for machine: ResolvedMachine) throws -> String? {
+    package func file(for machine: ResolvedMachine) throws -> String? {
         guard let directory, !directory.isEmpty else { return nil }
         let names = [machine.name, machine.group, machine.role.rawValue]
         if let name = names.first(where: { FileManager.default.fileExists(atPath: "\(directory)/\($0)") }) {

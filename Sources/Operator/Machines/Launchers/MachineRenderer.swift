@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import Clouds
-import ClusterAPI
-import ClusterState
+package import ClusterAPI
+package import ClusterState
 import Core
 import Foundation
-import StateStore
+package import StateStore
 
 /// What every ``Launcher`` makes machines from.
-struct MachineRenderer {
+package struct MachineRenderer {
     let cluster: ResolvedCluster
     let repository: ClusterRepository
     let world: any World
@@ -16,11 +16,11 @@ struct MachineRenderer {
     let credentials: MachineCredentials
     private let lock: AssetLock
     /// The oldest generation that new machines may follow.
-    var generation: Int?
+    package var generation: Int?
     /// The keys of the machines that may be launched, by name.
-    var keys: [String: MachineKey] = [:]
+    package var keys: [String: MachineKey] = [:]
 
-    init(
+    package init(
         _ cluster: ResolvedCluster,
         _ lock: AssetLock,
         _ keyring: Keyring?,

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import Clouds
-import Core
+package import Core
 
 extension UserData {
     /// The script, with a proxy for its downloads and for apt.
-    static func exporting(_ proxy: EgressProxy?, in script: String) -> String {
+    package static func exporting(_ proxy: EgressProxy?, in script: String) -> String {
         guard let proxy else { return script }
         let start = "\nset -eu\n"
         let lines: String = proxy.variables.map { "export \($0.name)=\($0.value.shellQuoted)\n" }.joined()
@@ -14,7 +14,8 @@ extension UserData {
     /// The cloud-config, with a proxy for the packages that cloud-init installs before any script runs.
     ///
     /// The file is removed afterwards, since nodeup keeps its own up to date.
-    static func proxying(_ cloudConfig: String, through proxy: EgressProxy?, from repository: String) -> String {
+    package static func proxying(_ cloudConfig: String, through proxy: EgressProxy?, from repository: String) -> String
+    {
         guard var proxy else { return cloudConfig }
         let host = EgressProxy.host(of: repository)
         if proxy.isExcluded(host) { proxy.excludes.append(host) }

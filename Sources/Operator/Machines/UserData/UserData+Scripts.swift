@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import Clouds
-import ClusterAPI
+package import ClusterAPI
 import Core
 import Foundation
 import NodeBuilders
@@ -44,7 +44,7 @@ extension UserData {
     }
 
     /// The lines of a script that leave the path of a working nodeup in `$nodeup`, given one for each architecture.
-    static func installing(_ nodeups: [AssetLock.Entry]) -> String {
+    package static func installing(_ nodeups: [AssetLock.Entry]) -> String {
         if nodeups.map(\.architecture) == [.amd64] { return installation(of: nodeups[0]) }
         // The template's first line refuses every machine but amd64.
         let cases = nodeups.map { "\($0.architecture.kernelName))\(installation(of: $0).drop { $0 != "\n" })\n;;\n" }
@@ -65,7 +65,7 @@ extension UserData {
     }
 
     /// Replaces each `{{NAME}}`; in one pass, so that no value is taken for a placeholder.
-    static func filling(_ template: [UInt8], with values: [String: String]) -> String {
+    package static func filling(_ template: [UInt8], with values: [String: String]) -> String {
         String(decoding: template, as: UTF8.self).replacing(/\{\{(\w+)\}\}/) { values[String($0.1)] ?? "" }
     }
 }

@@ -1,25 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
-import ClusterAPI
-import ClusterState
+package import ClusterAPI
+package import ClusterState
 package import Core
 
 /// Everything that an upgrade changes.
-struct ClusterVersions: Sendable, Equatable {
+package struct ClusterVersions: Sendable, Equatable {
     /// The release of the API server, the controller manager and the scheduler.
-    var kubernetes: KubernetesVersion
+    package var kubernetes: KubernetesVersion
     /// The release that they emulate; `nil` unless an upgrade is unfinished.
-    var emulated: KubernetesVersion?
-    var etcd: String
-    var runtime: ContainerRuntime
+    package var emulated: KubernetesVersion?
+    package var etcd: String
+    package var runtime: ContainerRuntime
 
     /// The release whose API is served and whose formats are stored, and that of kubelet and kube-proxy.
-    var served: KubernetesVersion { emulated ?? kubernetes }
-    var policy: VersionPolicy { .of(minor: kubernetes.minor) }
+    package var served: KubernetesVersion { emulated ?? kubernetes }
+    package var policy: VersionPolicy { .of(minor: kubernetes.minor) }
 }
 
 extension ClusterVersions {
     /// The declared versions.
-    init(_ cluster: ResolvedCluster) {
+    package init(_ cluster: ResolvedCluster) {
         self.init(
             kubernetes: cluster.kubernetesVersion,
             emulated: cluster.cluster.emulatedVersion,
@@ -29,7 +29,7 @@ extension ClusterVersions {
     }
 
     /// The published versions; `nil` if no configuration of the control plane is left.
-    init?(_ published: CurrentConfiguration) {
+    package init?(_ published: CurrentConfiguration) {
         let configs = published.nodes.sorted { $0.key < $1.key }.map(\.value)
         guard let config = configs.first(where: { $0.role == .controlPlane })?.ofNewMachines,
             let served = KubernetesVersion(config.kubernetesVersion),
@@ -48,10 +48,10 @@ extension ClusterVersions {
 
 extension KubernetesVersion {
     /// Such as `1.20`.
-    var minorText: String { "\(major).\(minor)" }
+    package var minorText: String { "\(major).\(minor)" }
 
     /// Parses the tag of an image, such as `k8s.gcr.io/kube-proxy:v1.20.2`.
-    init?(image: String) {
+    package init?(image: String) {
         self.init(reported: String(image.prefix { $0 != "@" }.split(separator: ":").last ?? ""))
     }
 

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-import ClusterAPI
-import ClusterState
+package import ClusterAPI
+package import ClusterState
 import Core
 
 /// A program that has refused its settings on a control plane, when it was asked without the emulation.
-struct FinishRefusal: CustomStringConvertible {
+package struct FinishRefusal: CustomStringConvertible {
     let machine: ResolvedMachine
     let component: String
     let words: String
 
     /// One for each program.
-    static func all(of cluster: ResolvedCluster, on board: StatusBoard) -> [FinishRefusal] {
+    package static func all(of cluster: ResolvedCluster, on board: StatusBoard) -> [FinishRefusal] {
         var found: [String: FinishRefusal] = [:]
         for machine in cluster.machines where machine.role == .controlPlane {
             for (component, words) in board.report(of: "nodeup", on: machine.name)?.finishRefusals ?? [:]
@@ -21,18 +21,26 @@ struct FinishRefusal: CustomStringConvertible {
         return found.values.sorted { $0.component < $1.component }
     }
 
-    var description: String { "\(component) on \(machine.name) will not start once the upgrade is finished: \(words)" }
+    package var description: String {
+        "\(component) on \(machine.name) will not start once the upgrade is finished: \(words)"
+    }
 }
 
 /// Refuses a change of the minor release with which a component is known not to start.
-struct FatalSettingCheck {
+package struct FatalSettingCheck {
     let cluster: ResolvedCluster
     let old: ClusterVersions
     /// The words before an option that overrides the refusal.
     let retry: String
 
+    package init(cluster: ResolvedCluster, old: ClusterVersions, retry: String) {
+        self.cluster = cluster
+        self.old = old
+        self.retry = retry
+    }
+
     /// What the cluster runs with today cannot be fatal, whatever a row says.
-    func refuseRemoved() throws {
+    package func refuseRemoved() throws {
         let present = RemovedSettings.findings(for: cluster, in: old.kubernetes, serving: old.served)
         let found = RemovedSettings.findings(
             for: cluster,
@@ -48,7 +56,7 @@ struct FatalSettingCheck {
     }
 
     /// A refusal counts unless the same update changes a setting that it names.
-    func refuseFinish(in repository: ClusterRepository) async throws {
+    package func refuseFinish(in repository: ClusterRepository) async throws {
         guard old.emulated != nil, cluster.servedVersion.minor >= old.kubernetes.minor,
             let current = await CurrentConfiguration(of: cluster.name, in: repository)
         else { return }

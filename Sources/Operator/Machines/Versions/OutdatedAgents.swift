@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 package import ClusterState
-import Core
 package import NodeAPI
 
 /// The machines whose agents are older than this release's predecessor, through which their cluster has to pass first.

@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-import ClusterAPI
-import ClusterState
-import Core
+package import ClusterAPI
+package import ClusterState
 import Foundation
 
 /// Which of the APIs that a later minor release removes the API servers have served.
-struct RemovedAPIUse {
+package struct RemovedAPIUse {
     /// What one API server's metrics say.
-    struct Count: Equatable {
+    package struct Count: Equatable {
         /// When the server has started, since it counts in memory.
         let since: Date
         /// Such as `flowschemas of flowcontrol.apiserver.k8s.io/v1beta3`, each with the minor that removes it.
@@ -40,13 +39,13 @@ struct RemovedAPIUse {
         }
     }
 
-    private(set) var warnings: [String] = []
-    private(set) var notes: [String] = []
+    package private(set) var warnings: [String] = []
+    package private(set) var notes: [String] = []
 
-    init() {}
+    package init() {}
 
     /// Takes each server's count by its name, or why it has none.
-    init(_ counts: [String: Result<Count, CommandFailure>], before minor: Int) {
+    package init(_ counts: [String: Result<Count, CommandFailure>], before minor: Int) {
         var users: [String: [String]] = [:]
         var counted: [String] = []
         for (server, result) in counts.sorted(by: { $0.key < $1.key }) {
@@ -73,7 +72,12 @@ struct RemovedAPIUse {
     }
 
     /// Asks each API server at its own address, or else the one that the cluster's address leads to.
-    init(of cluster: ResolvedCluster, before minor: Int, in repository: ClusterRepository, _ world: any World) async {
+    package init(
+        of cluster: ResolvedCluster,
+        before minor: Int,
+        in repository: ClusterRepository,
+        _ world: any World
+    ) async {
         let machines = cluster.machines.filter { $0.role == .controlPlane }.map(\.name)
         var counts: [String: Result<Count, CommandFailure>] = [:]
         do {

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-import ClusterAPI
-import ClusterState
-import Core
+package import ClusterAPI
+package import Core
 
 /// Finds the declared settings with which the components of a release exit.
 ///
 /// A field is refused by its component's table. These rows have gaps, so their silence proves nothing.
-enum RemovedSettings {
+package enum RemovedSettings {
     /// The commands that remove each setting, by what is wrong with it.
     typealias Findings = [String: [String]]
 
@@ -22,7 +21,7 @@ enum RemovedSettings {
     }
 
     /// For a release that emulates `served`, and for the end of that.
-    static func warnings(
+    package static func warnings(
         for cluster: ResolvedCluster,
         in release: KubernetesVersion,
         serving served: KubernetesVersion? = nil

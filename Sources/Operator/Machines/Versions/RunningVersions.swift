@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-import ClusterAPI
-import ClusterState
-import Core
+package import ClusterAPI
+package import ClusterState
+package import Core
 import StateStore
 
 /// The Kubernetes releases that machines say they run, whatever has been published since.
-struct RunningVersions {
+package struct RunningVersions {
     /// The releases that each control-plane machine may serve: two while its API server has yet to restart.
-    private(set) var apiServers: [String: [KubernetesVersion]] = [:]
+    package private(set) var apiServers: [String: [KubernetesVersion]] = [:]
     /// The oldest release that each machine's kubelet may have.
     private(set) var kubelets: [String: KubernetesVersion] = [:]
     /// Whether every control-plane machine has told what it runs.
@@ -16,7 +16,7 @@ struct RunningVersions {
     /// Reads the reports, the generations that they name and, if the API server answers, the Nodes.
     ///
     /// Roles come from the specs, since a report may claim any.
-    init(of cluster: ResolvedCluster, in repository: ClusterRepository, world: any World) async throws {
+    package init(of cluster: ResolvedCluster, in repository: ClusterRepository, world: any World) async throws {
         let board = try await StatusBoard.read(of: cluster.name, in: repository.store)
         let history = (try? await repository.generations(of: cluster.name).history()) ?? []
         // A machine names a generation from the start of a run, which may fail before kubelet is replaced.

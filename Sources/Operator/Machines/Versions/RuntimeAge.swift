@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package import ClusterAPI
-import ClusterState
-import Core
+package import ClusterState
+package import Core
 
 /// Warnings of a containerd that is too old for a Kubernetes release.
 package enum RuntimeAge {
@@ -23,7 +23,7 @@ package enum RuntimeAge {
     }
 
     /// The same for other versions than the declared ones.
-    static func warnings(for cluster: ResolvedCluster, with versions: ClusterVersions) -> [String] {
+    package static func warnings(for cluster: ResolvedCluster, with versions: ClusterVersions) -> [String] {
         guard versions.runtime == .containerd else { return [] }
         return distributions.compactMap { distribution -> String? in
             let groups = cluster.groups.filter { group in
@@ -42,7 +42,10 @@ package enum RuntimeAge {
     }
 
     /// One warning for each Node that reports a containerd that is too old.
-    static func warnings(ofNodes nodes: [JSONValue], for release: KubernetesVersion) -> [ValidationReport.Problem] {
+    package static func warnings(
+        ofNodes nodes: [JSONValue],
+        for release: KubernetesVersion
+    ) -> [ValidationReport.Problem] {
         let scheme = "containerd://"
         return nodes.compactMap { node -> ValidationReport.Problem? in
             guard let name = node["metadata"]?["name"]?.string,

@@ -4,8 +4,13 @@ import Core
 
 /// A change of versions that is published as one generation.
 package struct UpgradeStep: Sendable, Equatable {
-    let old: ClusterVersions
-    let new: ClusterVersions
+    package let old: ClusterVersions
+    package let new: ClusterVersions
+
+    package init(old: ClusterVersions, new: ClusterVersions) {
+        self.old = old
+        self.new = new
+    }
 
     /// What changes, such as `etcd 3.4.23 to 3.5.26`.
     package var summary: String {
@@ -46,7 +51,7 @@ package struct UpgradeStep: Sendable, Equatable {
     }
 
     /// Whether and how it can be taken back, for somebody who is about to confirm it.
-    func advice(for cluster: String) -> [String] {
+    package func advice(for cluster: String) -> [String] {
         var lines = finality.map { ["There is no way back to Kubernetes \(old.served): \($0)."] } ?? []
         if old.etcd != new.etcd { lines.append("There is no way back to etcd \(old.etcd).") }
         return lines + new.choices(for: cluster)
@@ -55,7 +60,7 @@ package struct UpgradeStep: Sendable, Equatable {
 
 extension ClusterVersions {
     /// The two ways out of an unfinished upgrade; empty if there is none.
-    func choices(for cluster: String) -> [String] {
+    package func choices(for cluster: String) -> [String] {
         guard let emulated else { return [] }
         return [
             "Until the upgrade to \(kubernetes) is finished, the control plane emulates \(emulated.minorText) and nodes"

@@ -1,18 +1,32 @@
 // SPDX-License-Identifier: Apache-2.0
-import CloudObjects
-import ClusterAPI
-import ClusterState
+package import CloudObjects
+package import ClusterAPI
+package import ClusterState
 import Core
 
 /// Refuses to publish versions that break the ``VersionPolicy``.
 ///
 /// Only a change of the minor release is judged, so that a cluster that already breaks a rule can still be updated.
-struct VersionCheck {
+package struct VersionCheck {
     let cluster: ResolvedCluster
     let repository: ClusterRepository
     let world: any World
     let commands: UpdateCommands
-    var allowsDowngrade = false
+    let allowsDowngrade: Bool
+
+    package init(
+        cluster: ResolvedCluster,
+        repository: ClusterRepository,
+        world: any World,
+        commands: UpdateCommands,
+        allowsDowngrade: Bool = false
+    ) {
+        self.cluster = cluster
+        self.repository = repository
+        self.world = world
+        self.commands = commands
+        self.allowsDowngrade = allowsDowngrade
+    }
 
     private var new: ClusterVersions { ClusterVersions(cluster) }
 
@@ -20,7 +34,7 @@ struct VersionCheck {
     ///
     /// - Returns: The change of the minor release for a plan, with its way back; empty if there is none.
     /// - Throws: ``CommandFailure`` that explains what to do instead.
-    func run() async throws -> [PlanEntry] {
+    package func run() async throws -> [PlanEntry] {
         guard let current = await CurrentConfiguration(of: cluster.name, in: repository),
             let old = ClusterVersions(current)
         else {

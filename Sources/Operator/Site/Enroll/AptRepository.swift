@@ -3,6 +3,7 @@ import Clouds
 import ClusterState
 import Core
 import Foundation
+import Machines
 
 /// A signed repository with the package nodeup, as `make apt-repo` makes it.
 package struct AptRepository: Sendable {

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-import Clouds
 import ClusterAPI
 import ClusterState
-import Core
 import StateStore
+import Update
 
 extension Enrollment {
     /// Asks the machine for its architecture.

@@ -2,9 +2,10 @@
 package import ClusterAPI
 package import ClusterState
 import Core
+import Etcd
 import EtcdRecords
 import Foundation
-import ObjectStores
+import Machines
 import StateStore
 
 /// Adds a machine to a bare-metal cluster.

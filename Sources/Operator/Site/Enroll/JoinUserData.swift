@@ -4,6 +4,7 @@ import ClusterAPI
 import ClusterState
 import Core
 import Foundation
+import Machines
 import ObjectStores
 import StateStore
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package import ClusterAPI
 package import ClusterState
-import Core
 import HTTP
 import StateStore
 

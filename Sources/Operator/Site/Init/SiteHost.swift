@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
-import ClusterOperations
-import ClusterState
-import Core
-import Foundation
+package import ClusterState
 import StateStore
+import Update
 
 /// The machine on which `init` runs, with the steps that a new cluster and a recovered one share.
 package struct SiteHost {

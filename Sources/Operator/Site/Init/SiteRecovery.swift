@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
-import ClusterOperations
-import ClusterState
+package import ClusterState
 import Core
-import EtcdRecords
 import Foundation
+import NodeAPI
 import StateStore
+package import Update
 
 /// What `init --from` does in place of declaring a cluster.
 package struct SiteRecovery {
@@ -57,7 +57,10 @@ package struct SiteRecovery {
         // Nothing is written, not even the store's directory, until all has been checked.
         let keyring = try await given.keyringPlace(of: name).existingWithoutCluster()
         let file = try given.keyringPlace(of: name).description
-        let empty = hasStore ? given : try await Rehearsal(beside: given).repository(keyringFile: file, keyringDirectory: world.keyringDirectory)
+        let empty =
+            hasStore
+            ? given
+            : try await Rehearsal(beside: given).repository(keyringFile: file, keyringDirectory: world.keyringDirectory)
         let plan = try await recovery(of: name, in: empty)
             .plan(from: source, backup: nil, note: host.note)
         let cluster = try await plan.rehearsal.resolved(name)
@@ -99,7 +102,9 @@ package struct SiteRecovery {
             of: pending.cluster,
             in: repository
         )
-        try await host.publish(UpdateRequest(recovering: pending.cluster, expecting: objects, in: repository, options: options.update))
+        try await host.publish(
+            UpdateRequest(recovering: pending.cluster, expecting: objects, in: repository, options: options.update)
+        )
         try await host.enrollment(
             of: pending.node,
             at: pending.address,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
-import ClusterOperations
-import ClusterState
+package import ClusterState
+import Etcd
 import StateStore
 
 /// Removes the cluster that `init` has made from its machine; it can be run again after any interruption.
@@ -17,7 +17,11 @@ package struct SiteReset {
     private var shell: RootShell { RootShell(in: world) }
 
     /// Finds out what would be lost, and changes nothing.
-    package init(in repository: ClusterRepository, _ world: any World, reading file: (String) throws -> [UInt8]) async throws {
+    package init(
+        in repository: ClusterRepository,
+        _ world: any World,
+        reading file: (String) throws -> [UInt8]
+    ) async throws {
         self.repository = repository
         self.world = world
         _ = try await LocalHost(in: world)
@@ -47,7 +51,8 @@ package struct SiteReset {
 
     /// What it would do.
     package var preview: [String] {
-        let first = "This stops all pods of \(name ?? "the cluster") on this machine, and deletes etcd's data and \(LocalStore.directory)."
+        let first =
+            "This stops all pods of \(name ?? "the cluster") on this machine, and deletes etcd's data and \(LocalStore.directory)."
         return [first] + lostBackups + copies.lines + (removal?.leftovers ?? []).map { "Will not be deleted: \($0)" }
     }
 

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
-import ClusterOperations
 import ClusterState
 import Core
 import Foundation
+import Keys
+package import Specs
 import StateStore
+import Update
 
 /// Makes a machine a whole new cluster; it can be run again after any interruption.
 package struct SiteSetup {
@@ -50,14 +52,23 @@ package struct SiteSetup {
             try await rehearseUpdate(of: name, in: rehearsal)
 
             try host.createStore(of: repository)
-            try await KeyringCreation.begin(for: declaration, in: repository, now: world.now, line: host.line, note: host.note)
+            try await KeyringCreation.begin(
+                for: declaration,
+                in: repository,
+                now: world.now,
+                line: host.line,
+                note: host.note
+            )
             _ = try await declaration.create(in: repository.store, now: world.now)
         }
         host.line("Making \(node), at \(own), the cluster \(name).")
         let found = try await request(for: name, in: repository)
         for warning in found.warnings { host.note("warning: \(warning)") }
         try await host.publish(found.request)
-        try await host.enrollment(of: node, at: own, into: name, in: repository).join(ignoring: options.ignored, progress: host.line)
+        try await host.enrollment(of: node, at: own, into: name, in: repository).join(
+            ignoring: options.ignored,
+            progress: host.line
+        )
         return name
     }
 
@@ -130,8 +141,15 @@ package struct SiteSetup {
         }
     }
 
-    private func request(for name: String, in repository: ClusterRepository) async throws -> (request: UpdateRequest, warnings: [String]) {
-        let request = UpdateRequest(repository: repository, cluster: try await repository.resolved(name), options: options.update)
+    private func request(
+        for name: String,
+        in repository: ClusterRepository
+    ) async throws -> (request: UpdateRequest, warnings: [String]) {
+        let request = UpdateRequest(
+            repository: repository,
+            cluster: try await repository.resolved(name),
+            options: options.update
+        )
         return try await FoundSettings(for: request, in: world).declared()
     }
 }

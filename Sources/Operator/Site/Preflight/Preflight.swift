@@ -4,6 +4,7 @@ package import ClusterState
 import Core
 import Foundation
 import HTTP
+import Machines
 import ObjectStores
 import StateStore
 

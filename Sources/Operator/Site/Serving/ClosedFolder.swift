@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import CLinux
 import ClusterState
-import Core
 import Foundation
 import StateStore
 import SystemPackage

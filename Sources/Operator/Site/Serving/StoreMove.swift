@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-import Clouds
 import ClusterAPI
 package import ClusterState
 import Core
-import Foundation
-import ObjectStores
+import Etcd
+import Machines
+import Rollout
 import StateStore
 
 /// Moves a bare-metal cluster from a directory to another store, with its machines; every step can be repeated.

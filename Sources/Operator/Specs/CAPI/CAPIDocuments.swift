@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package import Clouds
 package import ClusterAPI
+package import ClusterState
 package import Core
 
 /// The groups and machines of a cluster as objects of Cluster API.

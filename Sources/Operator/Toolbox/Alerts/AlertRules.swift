@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
-import ClusterOperations
 import ClusterState
 package import Core
 import EtcdRecords
 import Foundation
 import Monitoring
+import Validation
 
 /// The alerts for Prometheus, with the thresholds that `validate` uses.
 package struct AlertRules {

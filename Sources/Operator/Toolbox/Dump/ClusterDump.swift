@@ -3,12 +3,13 @@ import Addons
 import CloudObjects
 import Clouds
 import ClusterAPI
-import ClusterOperations
 package import ClusterState
 import Convergence
 import Core
 import Foundation
 import StateStore
+import Update
+import Validation
 
 /// Everything that helps to find out what is wrong with a cluster, without its secrets.
 package struct ClusterDump {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import Assets
 package import ClusterAPI
-import ClusterOperations
 package import ClusterState
 import Core
 import Foundation

@@ -2,11 +2,11 @@
 import Catalogue
 import Clouds
 import ClusterAPI
-package import ClusterOperations
 package import ClusterState
 package import Core
 import Foundation
 import Processes
+package import Update
 
 /// Has helm render kops' templates, as the parts of a chart that is made for the purpose.
 package struct TemplateRenderer {

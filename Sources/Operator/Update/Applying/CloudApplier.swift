@@ -3,12 +3,8 @@ import CloudObjects
 import Clouds
 import ClusterAPI
 import ClusterState
-import StateStore
-import CloudObjects
-import Clouds
-import ClusterAPI
-import ClusterState
-import Convergence
+import Etcd
+import Machines
 import StateStore
 
 /// The part of an update that changes the cloud, once the generation is published.
@@ -23,7 +19,11 @@ struct CloudApplier: UpdatePart {
         var renderer = machines(plan.lock, keyring)
         renderer.generation = published ?? plan.standing.generation?.number
         renderer.keys = try await machineKeys()
-        let launch = LaunchContext(store: plan.view.store, retired: Set(plan.removal.retired), isRerun: published == nil)
+        let launch = LaunchContext(
+            store: plan.view.store,
+            retired: Set(plan.removal.retired),
+            isRerun: published == nil
+        )
         var declared = planned
         declared.machines = try cluster.launcher.machines(cluster.machines, from: renderer)
         declared.launch = try await cluster.launcher.launch(of: declared.machines, from: renderer, in: launch)

@@ -1,32 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 import CloudObjects
-import Clouds
-package import ClusterAPI
-package import ClusterState
-import Convergence
+import ClusterAPI
+import ClusterState
 import Core
+import Etcd
 import Foundation
-import HTTP
+import Keys
+import Machines
 import NodeBuilders
 import StateStore
 import Turns
-import CloudObjects
-import ClusterAPI
-import ClusterState
-import Core
-import StateStore
-import CloudObjects
-import ClusterAPI
-import ClusterState
-import Convergence
-import Foundation
-import StateStore
-import Clouds
-import ClusterAPI
-import ClusterState
-import Core
-import Foundation
-import StateStore
 
 /// Makes the changes of a plan, and reports each one.
 ///
@@ -73,7 +56,8 @@ package struct UpdateApplier: UpdatePart {
         try await uploadAgents()
         let replaced = try? await plan.view.generations(of: cluster.name).head()?.head.generation
         let generation = GenerationChange(context: plan.context, objects: desired.objects, standing: plan.standing)
-        let zone = plan.changes.contains { $0.kind == PlanEntry.dnsRecordsKind } ? await generation.abandonedZone() : nil
+        let zone =
+            plan.changes.contains { $0.kind == PlanEntry.dnsRecordsKind } ? await generation.abandonedZone() : nil
         let published = try await publish(generation, with: keyring)
         if let published { progress("publish generation \(published)") }
         let machineCount = Set(plan.board.reports.map(\.instance)).count
@@ -135,8 +119,13 @@ package struct UpdateApplier: UpdatePart {
         let secrets = try await checkedProvisioner.secrets(keyring)
         let declared = plan.desired.objects.filter { $0.key.hasPrefix("spec/") }
         let inForce = await CurrentConfiguration(of: cluster.name, in: plan.view)
-        return try await DesiredStateRenderer(context: plan.context, lock: plan.lock, addons: plan.addons, standing: plan.standing)
-            .render(declared, secrets, over: inForce)
+        return try await DesiredStateRenderer(
+            context: plan.context,
+            lock: plan.lock,
+            addons: plan.addons,
+            standing: plan.standing
+        )
+        .render(declared, secrets, over: inForce)
     }
 
     private func uploadAgents() async throws {

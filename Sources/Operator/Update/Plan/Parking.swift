@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-import CloudObjects
 import Clouds
 import ClusterAPI
 import ClusterState
-import Core
+import Etcd
 import EtcdRecords
 import FoundationEssentials
 import StateStore

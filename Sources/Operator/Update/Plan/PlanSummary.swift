@@ -5,6 +5,7 @@ import Clouds
 package import ClusterAPI
 import ClusterState
 import Core
+package import Rollout
 import StateStore
 
 /// How many objects a plan changes, and what it costs the machines.

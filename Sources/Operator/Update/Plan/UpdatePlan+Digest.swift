@@ -4,6 +4,7 @@ import Clouds
 import ClusterState
 import Convergence
 import Core
+import Rollout
 import StateStore
 
 extension UpdatePlan {

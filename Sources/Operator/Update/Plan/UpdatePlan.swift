@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package import CloudObjects
 package import Clouds
-import ClusterAPI
+package import ClusterAPI
 import ClusterState
+import Machines
+import Rollout
 import StateStore
 
 /// The changes that an update would make, and everything that is needed to make them.
@@ -19,7 +21,7 @@ package struct UpdatePlan {
     /// The keys and secrets still to create, such as `keyset/etcd-clients-ca`.
     let missing: [String]
     /// Every download.
-    let lock: AssetLock
+    package let lock: AssetLock
     /// What the next generation replaces; if somebody else has replaced it since, nothing is published.
     let standing: GenerationHealth
     /// The machines' reports when the plan was made.

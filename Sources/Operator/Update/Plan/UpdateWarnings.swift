@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import CloudObjects
 import Clouds
-package import ClusterAPI
+import ClusterAPI
 import ClusterState
-import Core
-import Foundation
+import Etcd
+import Machines
 import ObjectStores
 import StateStore
+import Validation
 
 /// What would keep a cluster from working, although its plan can be applied.
 package struct UpdateWarnings: UpdatePart {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import CloudObjects
 import ClusterAPI
-import ClusterState
 
 /// What the plan says of a generation that is published as urgent.
 struct UrgentPublication {

@@ -4,6 +4,7 @@ import Clouds
 import ClusterAPI
 package import ClusterState
 import Core
+import Keys
 
 /// Tells an operator in one message all that the account lacks, instead of one thing for each attempt.
 package struct AccountReview {
@@ -21,9 +22,9 @@ package struct AccountReview {
     package func explaining<Value>(_ step: () async throws -> Value) async throws -> Value {
         do {
             return try await step()
-        } catch let failure as Failure where failure.kind == .permanent && !request.leavesMachines {
+        } catch let failure as Failure where failure.kind == .permanent && !request.options.leavesMachines {
             let isUnpublished = await CurrentConfiguration(of: request.cluster.name, in: request.repository) == nil
-            let isNew = isUnpublished && !request.isOfTakeover
+            let isNew = isUnpublished && !request.options.isOfTakeover
             guard isNew || failure.isCloudDenial else { throw failure }
             let survey = await survey(at: isNew ? .unplanned : .existing)
             var rest = lines(of: survey) + survey.notes.map { "note: \($0)" }
@@ -50,7 +51,10 @@ package struct AccountReview {
         let notes = survey.notes.map { "note: \($0)" }
         let lines = lines(of: survey)
         guard let heading = lines.first else { return notes }
-        guard request.isPreview || request.cloudTarget != nil || !survey.lacks.contains(where: \.stopsMachines) else {
+        guard
+            request.options.isPreview || request.options.cloudTarget != nil
+                || !survey.lacks.contains(where: \.stopsMachines)
+        else {
             throw CommandFailure(
                 reasons: ["the machines of \(request.cluster.name) could not all be launched, so nothing was created"],
                 details: lines + notes
@@ -67,7 +71,7 @@ package struct AccountReview {
     private func survey(at stage: AccountSurvey.Stage) async -> AccountSurvey {
         guard let cloud = try? world.cloud(for: request) as? any AccountSurveying else { return AccountSurvey() }
         let isShared = await request.repository.keyringPlace(of: request.cluster.name).belongsInSecretManager()
-        let isNew = stage != .existing && !request.isOfTakeover
+        let isNew = stage != .existing && !request.options.isOfTakeover
         let cluster = isNew ? request.cluster.keeping(.ofNewCluster(in: request.cluster.facts)) : request.cluster
         return await cloud.survey(for: cluster, at: stage, sharesKeyring: isShared)
     }

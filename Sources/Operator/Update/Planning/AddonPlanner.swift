@@ -5,13 +5,7 @@ import Clouds
 import ClusterAPI
 import ClusterState
 import Core
-import KubeAPI
-import StateStore
-import Addons
-import ClusterAPI
-import ClusterState
-import Core
-import KubeAPI
+import Machines
 import StateStore
 
 /// Chooses the add-ons of the next generation, and checks them against those that run.

@@ -4,14 +4,7 @@ import Clouds
 import ClusterAPI
 import ClusterState
 import Convergence
-import Core
-import EtcdRecords
-import StateStore
-import CloudObjects
-import Clouds
-import ClusterAPI
-import ClusterState
-import Convergence
+import Machines
 import StateStore
 
 /// Plans the changes of an update, once its sources have passed their checks and all is known about its cluster.
@@ -24,11 +17,20 @@ struct ChangePlanner: UpdatePart {
 
     private var launched: [CloudInventory.Machine] { found?.inventory.machines ?? [] }
 
-    func plan(with addons: ResolvedAddons, at location: CloudLocation?, _ outdated: OutdatedAgents) async throws -> UpdatePlan {
+    func plan(
+        with addons: ResolvedAddons,
+        at location: CloudLocation?,
+        _ outdated: OutdatedAgents
+    ) async throws -> UpdatePlan {
         let declared =
             request.past?.declared ?? request.edit?.declared ?? request.held.applied(to: checked.specs ?? [:])
-        var desired = try await DesiredStateRenderer(context: context, lock: checked.lock, addons: addons, standing: stored.standing)
-            .render(declared, stored.secrets, over: stored.inForce)
+        var desired = try await DesiredStateRenderer(
+            context: context,
+            lock: checked.lock,
+            addons: addons,
+            standing: stored.standing
+        )
+        .render(declared, stored.secrets, over: stored.inForce)
         let storePlanner = StorePlanner(context: context, stored: stored, checked: checked, objects: desired.objects)
         var changes = try await storePlanner.changes()
 

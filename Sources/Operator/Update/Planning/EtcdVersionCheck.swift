@@ -2,6 +2,7 @@
 import ClusterAPI
 import ClusterState
 import Core
+import Etcd
 import EtcdRecords
 import StateStore
 

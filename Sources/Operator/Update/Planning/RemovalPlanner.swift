@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-import CloudObjects
 import Clouds
 import ClusterAPI
 import ClusterState
-import Core
+import Etcd
 import EtcdRecords
 import FoundationEssentials
+import Machines
 import StateStore
 
 /// Refuses changes that machines cannot apply in place, and finds the machines that an update removes.

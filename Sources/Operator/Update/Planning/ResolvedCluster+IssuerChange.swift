@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
-import ClusterState
 
 extension NodeConfig {
     /// The issuers of the machine's API server; empty if it has only the internal one.

@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import CloudObjects
-import Clouds
 import ClusterAPI
 import ClusterState
-import Convergence
 import Core
-import EtcdRecords
+import Machines
 import StateStore
 
 /// What is about to be published, once it has passed its checks.

@@ -3,14 +3,9 @@ import CloudObjects
 import ClusterAPI
 import ClusterState
 import Convergence
-import StateStore
-import CloudObjects
-import Clouds
-import ClusterAPI
-import ClusterState
-import Convergence
 import Core
-import EtcdRecords
+import Keys
+import NodeAPI
 import StateStore
 
 /// Plans what an update writes to the store.

@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-import CloudObjects
-import Clouds
 import ClusterAPI
 import ClusterState
-import Convergence
-import Core
+import Etcd
 import EtcdRecords
+import Foundation
+import Keys
 import StateStore
 
 /// What the store has of a cluster when an update is planned.

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-import CloudObjects
 import Clouds
-import ClusterAPI
-import ClusterState
+package import ClusterAPI
+package import ClusterState
 import Core
+import Machines
 import StateStore
 
 /// What an update may do while a cluster is being taken over from kops.

@@ -2,10 +2,8 @@
 import CloudObjects
 import Clouds
 import ClusterAPI
-import ClusterState
-import Convergence
-import Core
-import EtcdRecords
+package import ClusterState
+import Machines
 import StateStore
 
 /// Plans the update of a cluster to its specs, and changes nothing; ``UpdateApplier`` carries the plan out.
@@ -90,7 +88,10 @@ package struct UpdatePlanner: UpdatePart {
     }
 
     /// Refuses machines with old agents, unless the update is urgent, since one worker can report a false release.
-    private func outdatedAgents(on board: StatusBoard, among launched: [CloudInventory.Machine]?) async throws -> OutdatedAgents {
+    private func outdatedAgents(
+        on board: StatusBoard,
+        among launched: [CloudInventory.Machine]?
+    ) async throws -> OutdatedAgents {
         let isAlive = board.reports.contains { $0.runsAlways && !$0.isStale(at: now) }
         // The machines of a lost cluster must not keep it from being recovered, and a dump only reads.
         let isExempt = request.isRecovery && !isAlive || options.withholdsFreeText

@@ -3,6 +3,7 @@ import Clouds
 import ClusterAPI
 package import ClusterState
 import Core
+import Etcd
 package import EtcdRecords
 package import Foundation
 import KubeAPI

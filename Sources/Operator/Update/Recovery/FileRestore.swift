@@ -2,8 +2,10 @@
 import ClusterAPI
 package import ClusterState
 import Core
+package import Etcd
 package import EtcdRecords
 import Foundation
+import Keys
 import Processes
 import StateStore
 import SystemPackage

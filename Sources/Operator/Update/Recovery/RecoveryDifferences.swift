@@ -2,6 +2,7 @@
 import ClusterAPI
 import ClusterState
 import Core
+import Etcd
 import StateStore
 
 /// What a recovery would bring back or undo, and an operator therefore has to confirm.

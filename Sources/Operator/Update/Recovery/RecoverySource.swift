@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import ClusterState
-import Core
+import Etcd
 import EtcdRecords
-import Foundation
 import StateStore
 
 /// The file or the second store from which a cluster is recovered.

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-import Clouds
+package import Clouds
 import ClusterAPI
 import ClusterState
 import Core
-import Foundation
+import Keys
+import Machines
 import StateStore
 
 /// What an update aims at.
@@ -20,7 +21,11 @@ struct DesiredStateRenderer: UpdatePart {
     let standing: GenerationHealth
 
     /// Without secrets, the state as far as it does not depend on keys.
-    func render(_ declared: [String: [UInt8]], _ secrets: ClusterSecrets?, over inForce: CurrentConfiguration?) async throws -> DesiredState {
+    func render(
+        _ declared: [String: [UInt8]],
+        _ secrets: ClusterSecrets?,
+        over inForce: CurrentConfiguration?
+    ) async throws -> DesiredState {
         var keys = try await publishedKeys(secrets)
         if secrets != nil {
             try await DeletedSecret.refuseLoss(of: cluster.name, since: inForce, left: keys.secrets, in: store)

@@ -6,9 +6,10 @@ import ClusterState
 import Core
 import Eviction
 import Foundation
+import Machines
 import NodeBuilders
 import SpecTasks
-import Turns
+import StateStore
 
 /// Turns a cluster's completed specs into the objects of a generation.
 struct GenerationRenderer {
@@ -34,11 +35,13 @@ struct GenerationRenderer {
     func objects() throws -> [String: [UInt8]] {
         var objects = try declared.merging(addons.objects()) { spec, _ in spec }
         var builtIn: [Addon] = []
-        objects[AssetLock.objectName] = try encoded(lock)
-        if !cluster.launchAliases.isEmpty { objects[LaunchAliases.objectName] = try encoded(cluster.launchAliases) }
+        objects[AssetLock.objectName] = try encodeForStore(lock)
+        if !cluster.launchAliases.isEmpty {
+            objects[LaunchAliases.objectName] = try encodeForStore(cluster.launchAliases)
+        }
         for group in cluster.groups {
             let config = held.applied(to: try config(of: group))
-            objects["nodes/\(group.metadata.name).json"] = try encoded(config)
+            objects["nodes/\(group.metadata.name).json"] = try encodeForStore(config)
             if config.role == .controlPlane {
                 builtIn = try Catalogue.standard.builtInAddons(of: cluster, controlPlane: config)
             }
@@ -260,11 +263,5 @@ struct GenerationRenderer {
             (cluster.cluster.spec.sysctlParameters + group.spec.sysctlParameters).map { ($0.key, $0.value) },
             uniquingKeysWith: { _, ofGroup in ofGroup }
         )
-    }
-
-    private func encoded(_ value: some Encodable) throws -> [UInt8] {
-        let encoder = JSONEncoder()
-        encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
-        return try [UInt8](encoder.encode(value)) + [0x0A]
     }
 }

@@ -3,7 +3,6 @@ import Addons
 import Catalogue
 package import ClusterAPI
 package import ClusterState
-import Core
 import NodeProtocols
 import StateStore
 

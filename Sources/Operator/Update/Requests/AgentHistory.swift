@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import Addons
-import Assets
 import ClusterState
-import Foundation
+import Machines
 import NodeAPI
 import StateStore
 import Turns
@@ -22,7 +21,8 @@ struct AgentHistory {
         let next = standing.place.number + 1
         guard let current = standing.generation else { return next }
         if let inherited = current.manifest.supportedSince { return inherited }
-        return try await outdated.machines.isEmpty && isOfPredecessor(current) ? current.number : next
+        guard outdated.machines.isEmpty else { return next }
+        return try await isOfPredecessor(current) ? current.number : next
     }
 
     /// The lock whose agents a revert has to keep; `nil` if it may bring back those of the chosen generation.

@@ -38,7 +38,9 @@ package struct FoundSettings {
             $0.manager?.backupRetentionDays == nil ? EtcdVariables(of: $0).retentionDays : nil
         }
         let hasRetention = retentions.contains { $0 != nil }
-        guard mayLackEtcd || isCurrent || finder != nil || cluster.lacksNetworkRange || hasRetention else { return (request, []) }
+        guard mayLackEtcd || isCurrent || finder != nil || cluster.lacksNetworkRange || hasRetention else {
+            return (request, [])
+        }
         let isNew = await CurrentConfiguration(of: cluster.name, in: repository) == nil
         let namesBastions =
             cluster.cluster.spec.topology?.bastion?.bastionPublicName != nil && finder != nil
@@ -104,7 +106,10 @@ package struct FoundSettings {
         changed[name] = try document.encoded()
         let edit = try DeclarationEdit(of: cluster.name, from: specs, to: changed)
         let found = try await resolved(changed)
-        return (UpdateRequest(repository: repository, cluster: found, source: .edit(edit), options: request.options), warnings)
+        return (
+            UpdateRequest(repository: repository, cluster: found, source: .edit(edit), options: request.options),
+            warnings
+        )
     }
 
     private func resolved(_ specs: [String: [UInt8]]) async throws -> ResolvedCluster {
@@ -139,7 +144,8 @@ package struct FoundSettings {
 
     /// The fields with the ranges of an existing network; none if the spec has them, or the default has served so far.
     private func networkRanges(isNew: Bool) async throws -> [String: JSONValue] {
-        guard cluster.lacksNetworkRange, !leavesMachines, let finder = try world.cloud(for: request) as? any NetworkFinding
+        guard cluster.lacksNetworkRange, !leavesMachines,
+            let finder = try world.cloud(for: request) as? any NetworkFinding
         else { return [:] }
         try repository.requireStore(for: cluster.rules)
         let spec = cluster.cluster.spec

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import ClusterState
-import Foundation
+import Machines
 import NodeBuilders
 import StateStore
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterState
 package import Core
+import Machines
 
 /// The Kubernetes releases that somebody recommends.
 ///

@@ -2,6 +2,7 @@
 import ClusterAPI
 package import ClusterState
 import Core
+import Machines
 
 /// Plans upgrades of a cluster.
 ///

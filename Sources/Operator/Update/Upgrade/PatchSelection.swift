@@ -2,6 +2,7 @@
 import ClusterAPI
 import ClusterState
 import Core
+import Machines
 
 /// The patch releases that a proposal takes along, and why it leaves out others.
 struct PatchSelection {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import Core
+import Machines
 
 /// The steps from some versions to others, of which each changes one thing.
 struct UpgradePath {

@@ -3,6 +3,7 @@ import Catalogue
 import ClusterAPI
 import ClusterState
 import Core
+import Machines
 
 /// A change of a cluster's spec that one update can publish.
 ///

@@ -2,7 +2,9 @@
 package import ClusterAPI
 import ClusterState
 import Core
+import Etcd
 import EtcdRecords
+package import Machines
 
 /// An upgrade over any number of minor releases, in which every machine takes each step before the next is declared.
 ///

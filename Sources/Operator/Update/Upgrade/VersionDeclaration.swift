@@ -2,6 +2,7 @@
 import ClusterAPI
 import ClusterState
 import Core
+import Machines
 import StateStore
 
 /// A cluster's specs as they were read, in which versions are changed and everything else stays as it was written.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterState
 import Core
+import Machines
 
 /// Writes a file to a claim of the default StorageClass in one pod, and reads it in another.
 struct ClaimCheck {

@@ -4,7 +4,6 @@ import Clouds
 package import ClusterAPI
 package import ClusterState
 import Core
-import KubeAPI
 
 extension TrafficCheck {
     /// Tries real traffic, and removes whatever it has created for that, also if the task is cancelled.

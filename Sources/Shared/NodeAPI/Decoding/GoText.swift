@@ -83,3 +83,11 @@ package enum GoText {
         return Double(number)
     }
 }
+
+extension Bool {
+    /// Reads what Go's `strconv.ParseBool` does.
+    package init?(spelledInGo text: String) {
+        self = ["1", "t", "T", "true", "True", "TRUE"].contains(text)
+        guard self || ["0", "f", "F", "false", "False", "FALSE"].contains(text) else { return nil }
+    }
+}

@@ -50,7 +50,13 @@ package struct Launching: Sendable {
         architecture: .current
     )
     /// Groups of the cloud launch machines, and name them.
-    fileprivate static let byGroups = Self(way: .byGroups, roster: .cloud, launchesSuccessors: true, showsConsoles: true, defaultSurge: 1)
+    fileprivate static let byGroups = Self(
+        way: .byGroups,
+        roster: .cloud,
+        launchesSuccessors: true,
+        showsConsoles: true,
+        defaultSurge: 1
+    )
     /// An update launches each machine, with a ticket in its user-data.
     fileprivate static let withTickets = Self(way: .withTickets, issuesTickets: true, defaultSurge: 1)
     /// An operator enrolls machines that exist already.

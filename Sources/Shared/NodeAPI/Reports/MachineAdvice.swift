@@ -24,6 +24,11 @@ package struct MachineAdvice: Sendable, Equatable {
             : "see its console, or /var/log/cloud-init-output.log on it"
     }
 
+    /// The command that adds a machine to a group, where operators provide them.
+    package func enrolling(into group: String) -> String {
+        "kopslite toolbox enroll \(cluster) --instance-group \(group) --host ADDRESS"
+    }
+
     /// The command that goes back to a generation.
     package func reverting(to generation: Int) -> String { "kopslite revert \(generation) --name \(cluster) --yes" }
 

@@ -2,7 +2,6 @@
 import Core
 import Foundation
 import NodeTesting
-import Operations
 import StateStore
 import TestSupport
 import Testing

@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import Clouds
 import ClusterAPI
-import ClusterOperations
 import Core
 import EtcdRecords
 import Foundation
-import Operations
 import StateStore
 import SystemPackage
 import TestSupport
@@ -14,6 +12,7 @@ import Testing
 @testable import ClusterState
 @testable import CommandTesting
 @testable import KopsTakeover
+@testable import Update
 
 /// Takeovers that the release ed7ca625 has left at some step; it changed the cloud only after kops' control planes had gone.
 @Suite(.tier(.soak), .enabled(if: KopsAccount.hasDirect, KopsAccount.directRemedy))
@@ -49,11 +48,9 @@ struct FirstFormatTests {
         let site = try journal.site
         let before = try #require(journal.record.progress.hold?.before)
         func update(leavesMachines: Bool) async throws {
-            var request = UpdateRequest(repository: repository, cluster: try await repository.resolved(name))
-            request.isOfTakeover = true
-            request.leavesMachines = leavesMachines
-            let update = try ClusterUpdate(request, in: scene.world)
-            try await update.apply(update.plan()) { _ in }
+            let request = UpdateRequest(repository: repository, cluster: try await repository.resolved(name))
+                .with { ($0.isOfTakeover, $0.leavesMachines) = (true, leavesMachines) }
+            try await UpdateApplier(of: UpdatePlanner(request, in: scene.world).plan()) { _ in }.apply()
         }
         try await update(leavesMachines: true)
         let machines = try await site.controlPlanes().map(\.name)

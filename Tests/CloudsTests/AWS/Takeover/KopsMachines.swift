@@ -7,11 +7,12 @@ import EtcdManager
 import Foundation
 import HTTP
 import KubeAPI
-import Operations
 import StateStore
 import Testing
 
 @testable import ClusterState
+@testable import CommandTesting
+@testable import Etcd
 @testable import KopsTakeover
 
 /// What runs on moto's instances during a takeover: the API servers of either tool, and the helpers of the freeze.

@@ -6,7 +6,6 @@ import Core
 import Foundation
 import HTTP
 import ObjectStores
-import Operations
 import Processes
 import StateStore
 import Synchronization

@@ -2,7 +2,6 @@
 import Clouds
 import Core
 import Foundation
-import Operations
 import StateStore
 import Synchronization
 import Testing

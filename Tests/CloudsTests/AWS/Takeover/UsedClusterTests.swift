@@ -4,7 +4,6 @@ import ClusterAPI
 import Core
 import Foundation
 import KubeAPI
-import Operations
 import PKI
 import StateStore
 import TestSupport

@@ -2,7 +2,6 @@
 import Addons
 import ClusterAPI
 import Core
-import Operations
 import StateStore
 import TestSupport
 import Testing

@@ -4,7 +4,6 @@ import ClusterAPI
 import Core
 import Foundation
 import KubeAPI
-import Operations
 import StateStore
 import TestSupport
 import Testing

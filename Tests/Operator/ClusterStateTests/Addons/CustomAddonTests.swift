@@ -4,14 +4,13 @@ import CloudObjects
 import ClusterAPI
 import Core
 import Foundation
-import Operations
 import StateStore
 import Testing
 
-@testable import ClusterOperations
 @testable import ClusterState
 @testable import CommandTesting
 @testable import KopsLite
+@testable import Rollout
 
 /// The add-ons of `spec.addons`, from their URLs into a generation.
 @Suite struct CustomAddonTests {

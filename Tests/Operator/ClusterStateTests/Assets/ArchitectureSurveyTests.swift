@@ -3,12 +3,11 @@ import Clouds
 import ClusterAPI
 import Core
 import NodeOS
-import Operations
 import Testing
 
-@testable import ClusterOperations
 @testable import ClusterState
 @testable import CommandTesting
+@testable import Machines
 
 struct ArchitectureSurveyTests {
     @Test("a group that changes keeps its former files until no machine may need them") func leftovers() async throws {

@@ -3,7 +3,6 @@ import Assets
 import ClusterAPI
 import Core
 import HTTP
-import Operations
 import Testing
 
 @testable import ClusterState

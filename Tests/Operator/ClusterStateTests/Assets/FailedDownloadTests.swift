@@ -5,14 +5,13 @@ import ClusterAPI
 import Core
 import HTTP
 import NodeTesting
-import Operations
 import TestSupport
 import Testing
 
 @testable import Catalogue
-@testable import ClusterOperations
 @testable import ClusterState
 @testable import CommandTesting
+@testable import Update
 
 @Suite("a failed download is not a missing file") struct FailedDownloadTests {
     private static let update = "update cluster demo.example.com --yes"
@@ -61,9 +60,9 @@ import Testing
 
     private func firstUpdate(in bench: Bench) async throws -> Outcome {
         let cluster = try await bench.repository.resolved("demo.example.com")
-        var request = UpdateRequest(repository: bench.repository, cluster: cluster)
-        try await request.declareFoundSettings(in: bench)
-        let plan = try await ClusterUpdate(request, in: bench).plan()
+        let declared = UpdateRequest(repository: bench.repository, cluster: cluster)
+        let request = try await FoundSettings(for: declared, in: bench).declared().request
+        let plan = try await UpdatePlanner(request, in: bench).plan()
         return Outcome(spec: request.cluster.cluster.document, lock: plan.lock, addons: plan.addons.published)
     }
 

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
-import Operations
 import Testing
 
 @testable import ClusterState

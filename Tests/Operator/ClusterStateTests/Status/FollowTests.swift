@@ -3,14 +3,13 @@ import Clouds
 import ClusterAPI
 import Core
 import FoundationEssentials
-import Operations
 import StateStore
 import Testing
 
-@testable import ClusterOperations
 @testable import ClusterState
 @testable import CommandTesting
 @testable import KopsLite
+@testable import Validation
 
 /// How each command reports machines that have not applied the current generation.
 @Suite struct FollowTests {
@@ -39,7 +38,9 @@ import Testing
 
     @Test func anUpdateSaysWhoFollowsAndWhoDoesNot() async throws {
         var bench = try await Bench.withGeneration()
-        for machine in Self.machines { try await report(machine, at: 1, bench, failure: machine == "nodes-1" ? Self.waits : nil) }
+        for machine in Self.machines {
+            try await report(machine, at: 1, bench, failure: machine == "nodes-1" ? Self.waits : nil)
+        }
         try await bench.edit("instancegroups nodes", "  nodeLabels:\n", "  nodeLabels:\n    team: blue\n")
         let updated = await bench.run("update cluster demo.example.com --yes")
         #expect(updated.code == 0, "\(updated.text)")

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import Core
-import Operations
 import StateStore
 import TestSupport
 import Testing
 
-@testable import ClusterOperations
 @testable import ClusterState
 @testable import CommandTesting
+@testable import Update
 
 @Suite("enrolling a machine that is not amd64") struct EnrollArchitectureTests {
     private let enroll = "toolbox enroll demo.example.com --instance-group nodes --host 10.0.0.7 --ssh-user admin"
@@ -76,7 +75,7 @@ import Testing
         let bench = try await bench()
         try await bench.succeed(enroll)
         let request = try await UpdateRequest(reverting: "demo.example.com", to: 1, in: bench.repository)
-        #expect(try await ClusterUpdate(request, in: bench).plan().isEmpty)
+        #expect(try await UpdatePlanner(request, in: bench).plan().isEmpty)
     }
 
     @Test func noOtherChangeIsPublishedUnseen() async throws {

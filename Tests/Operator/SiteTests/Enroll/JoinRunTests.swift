@@ -6,12 +6,12 @@ import MetalMachine
 import NodeOS
 import NodeTasks
 import NodeTesting
-import Operations
 import Platform
 import StateStore
 import SystemPackage
 import Testing
 
+@testable import ClusterState
 @testable import CommandTesting
 @testable import Nodeup
 @testable import Toolbox

@@ -2,11 +2,9 @@
 import Clouds
 import ClusterAPI
 import Core
-import Operations
 import StateStore
 import Testing
 
-@testable import ClusterOperations
 @testable import ClusterState
 @testable import CommandTesting
 

@@ -2,13 +2,13 @@
 import Clouds
 import ClusterAPI
 import Foundation
-import Operations
 import StateStore
 import Subprocess
 import Testing
 
-@testable import ClusterOperations
+@testable import ClusterState
 @testable import CommandTesting
+@testable import Site
 
 @Suite struct LocalStoreRemovalTests {
     /// Runs the real programs, but has its own table of mounts.

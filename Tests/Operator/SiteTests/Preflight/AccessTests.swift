@@ -1,15 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import Core
-import Operations
 import StateStore
 import Testing
 
-@testable import ClusterOperations
 @testable import ClusterState
 @testable import CommandTesting
 @testable import KopsLite
 @testable import ObjectStores
+@testable import Site
 
 @Suite struct AccessTests {
     let layout = ClusterLayout(clusterName: "demo.example.com")

@@ -3,7 +3,6 @@ import Clouds
 import ClusterAPI
 import Core
 import Foundation
-import Operations
 import StateStore
 import SystemPackage
 import TestSupport

@@ -3,12 +3,12 @@ import Clouds
 import ClusterAPI
 import Core
 import Foundation
-import Operations
 import Testing
 
 @testable import ClusterState
 @testable import CommandTesting
 @testable import KopsLite
+@testable import Specs
 
 /// Objects of Cluster API as another spelling of kops' objects.
 @Suite struct CAPITests {

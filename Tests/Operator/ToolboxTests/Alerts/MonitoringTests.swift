@@ -4,13 +4,14 @@ import Core
 import Foundation
 import Monitoring
 import NodeTesting
-import Operations
 import TestSupport
 import Testing
 
-@testable import ClusterOperations
+@testable import ClusterState
 @testable import CommandTesting
+@testable import Rollout
 @testable import Toolbox
+@testable import Validation
 
 /// The alerts, their guides, and the settings that let Prometheus scrape the components.
 struct MonitoringTests {

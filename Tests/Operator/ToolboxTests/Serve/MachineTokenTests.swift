@@ -2,7 +2,6 @@
 import Core
 import Foundation
 import ObjectStores
-import Operations
 import StateStore
 import SystemPackage
 import Testing

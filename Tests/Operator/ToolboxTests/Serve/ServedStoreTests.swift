@@ -3,7 +3,6 @@ import Foundation
 import HTTP
 import NodeTesting
 import ObjectStores
-import Operations
 import StateStore
 import Synchronization
 import Testing

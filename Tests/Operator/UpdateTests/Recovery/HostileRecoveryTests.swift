@@ -8,6 +8,7 @@ import Testing
 
 @testable import ClusterState
 @testable import CommandTesting
+@testable import Etcd
 @testable import EtcdRecords
 @testable import Nodeup
 

@@ -2,7 +2,6 @@
 import ClusterAPI
 import Core
 import Foundation
-import Operations
 import StateStore
 import Subprocess
 import SystemPackage
@@ -11,6 +10,7 @@ import Testing
 
 @testable import ClusterState
 @testable import CommandTesting
+@testable import Etcd
 @testable import EtcdRecords
 
 @Suite(.tier(.etcd)) struct LargeBackupTests {

@@ -4,7 +4,6 @@ import ClusterAPI
 import Core
 import Foundation
 import NodeTesting
-import Operations
 import StateStore
 import SystemPackage
 import TestSupport
@@ -12,6 +11,7 @@ import Testing
 
 @testable import ClusterState
 @testable import CommandTesting
+@testable import Etcd
 @testable import EtcdRecords
 
 @Suite(.tier(.integration)) struct RecoveryTests {

@@ -5,7 +5,6 @@ import Foundation
 import HTTP
 import NodeTesting
 import ObjectStores
-import Operations
 import StateStore
 import SystemPackage
 import TestSupport
@@ -13,6 +12,7 @@ import Testing
 
 @testable import ClusterState
 @testable import CommandTesting
+@testable import Etcd
 @testable import EtcdRecords
 @testable import Protokube
 

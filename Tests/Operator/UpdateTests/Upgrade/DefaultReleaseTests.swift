@@ -2,12 +2,12 @@
 import ClusterAPI
 import Core
 import Foundation
-import Operations
 import Testing
 
-@testable import ClusterOperations
 @testable import ClusterState
 @testable import CommandTesting
+@testable import Machines
+@testable import Update
 
 @Suite("default releases") struct DefaultReleaseTests {
     private let update = "update cluster demo.example.com --yes"

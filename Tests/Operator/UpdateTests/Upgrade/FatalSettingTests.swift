@@ -2,14 +2,13 @@
 import ClusterAPI
 import Core
 import NodeAPI
-import Operations
 import StateStore
 import TestSupport
 import Testing
 
-@testable import ClusterOperations
 @testable import ClusterState
 @testable import CommandTesting
+@testable import Machines
 
 /// What the CLI knows of an upgrade beforehand, and what it advises afterwards.
 @Suite(.tier(.integration)) struct FatalSettingTests {

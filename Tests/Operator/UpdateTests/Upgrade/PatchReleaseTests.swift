@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import Core
-import Operations
 import Testing
 
-@testable import ClusterOperations
 @testable import ClusterState
 @testable import CommandTesting
 @testable import KopsLite

@@ -1,16 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import Core
-import Operations
+import LocalProvider
 import TestSupport
 import Testing
 
-@testable import ClusterOperations
 @testable import ClusterState
 @testable import CommandTesting
+@testable import Etcd
 @testable import EtcdManager
 @testable import EtcdRecords
 @testable import KopsLite
+@testable import Machines
+@testable import Specs
+@testable import Update
 
 private let upgrade = UpgradeScene.upgrade
 private let update = UpgradeScene.update

@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import Core
-import Operations
 import TestSupport
 import Testing
 
-@testable import ClusterOperations
 @testable import ClusterState
 @testable import CommandTesting
 @testable import KopsLite
+@testable import Machines
+@testable import Update
+@testable import Validation
 
 private let update = UpgradeScene.update
 private let revert = "revert 1 --name \(UpgradeScene.cluster) --yes"

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
 import KubeAPI
-import Operations
 
 @testable import ClusterState
 @testable import CommandTesting
+@testable import Validation
 
 /// A cluster whose pods answer as `probe.sh` does, in a network with some faults.
 struct ProbedCluster {

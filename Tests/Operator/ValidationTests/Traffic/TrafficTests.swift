@@ -3,13 +3,12 @@ import ClusterAPI
 import Core
 import KubeAPI
 import NodeTesting
-import Operations
 import Synchronization
 import Testing
 
-@testable import ClusterOperations
 @testable import ClusterState
 @testable import CommandTesting
+@testable import Validation
 
 /// What `validate --deep` makes of its pods' findings; the end-to-end case `validate-deep` runs the pods themselves.
 @Suite struct TrafficTests {

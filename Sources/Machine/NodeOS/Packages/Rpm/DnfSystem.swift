@@ -191,7 +191,7 @@ struct DnfSystem: PackageSystem {
         try LockFile(path: try await database.directory().appending(".rpm.lock")).requireUnlocked()
         let files = FileTree(root: "/")
         for file in processFiles {
-            guard let bytes = try files.readIfPresent(file) else { continue }
+            guard let bytes = try await files.readIfPresent(file) else { continue }
             // dnf leaves this file behind when killed, so only a living process counts.
             let text = ByteString(bytes: bytes).legible.filter { !$0.isWhitespace }
             guard let pid = Int32(text), try files.status(of: FilePath("/proc/\(pid)")) != nil else { continue }

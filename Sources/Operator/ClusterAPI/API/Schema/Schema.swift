@@ -63,7 +63,8 @@ package struct Schema: Sendable {
         (self.types, self.rows, self.names) = (types, rows, names)
     }
 
-    /// A value in whose maps a key that stands alone has an empty value, as kops reads it.
+    /// A value in whose maps a key that stands alone has an empty value, as kops reads it, and whose durations
+    /// have hours for days, which neither Go nor the agents of 0.5.0 read.
     func fillingMaps(in value: JSONValue, as type: String) -> JSONValue {
         guard var members = value.object else { return value }
         for (name, member) in members {
@@ -72,6 +73,7 @@ package struct Schema: Sendable {
             case (.map, .object(let map)): members[name] = .object(map.mapValues { $0 == .null ? .string("") : $0 })
             case (.lists, .object(let map)): members[name] = .object(map.mapValues { $0 == .null ? .array([]) : $0 })
             case (.list, .array(let list)): members[name] = .array(list.map { fillingMaps(in: $0, as: field.type) })
+            case (.duration, .string(let text)): members[name] = .string(GoText.withoutDays(text))
             case (.object, _): members[name] = fillingMaps(in: member, as: field.type)
             default: break
             }

@@ -1,17 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
-import ClusterOperations
 import ClusterState
 import Core
 import EtcdRecords
 import Foundation
+import Keys
 import ObjectStores
 import Processes
 import Synchronization
 import SystemPackage
+import Update
 
 /// Restores kops' newest backup into a scratch etcd, and decrypts its Secrets.
-struct Rehearsal {
+struct SnapshotTest {
     private static let metadata = "/_etcd_backup.meta"
 
     let kops: KopsCluster
