@@ -1,14 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 import Convergence
 import Core
-import FoundationEssentials
 import HTTP
 import NodeAPI
 import NodeBuilders
 import NodeOS
 import NodeTasks
 import StateStore
-import SystemPackage
 import Turns
 
 /// Takes a machine to the current generation, or as far as it may go, by the steps of `RunStep`.

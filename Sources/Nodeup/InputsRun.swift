@@ -8,7 +8,6 @@ import NodeBuilders
 import NodeOS
 import NodeTasks
 import StateStore
-import SystemPackage
 
 /// Seals a machine's inputs, downloads their files, and runs their tasks.
 struct InputsRun {

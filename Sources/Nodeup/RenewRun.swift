@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import Convergence
-import FoundationEssentials
 import NodeBuilders
 import NodeOS
 import NodeTasks

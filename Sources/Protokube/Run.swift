@@ -6,14 +6,12 @@ import FoundationEssentials
 import HTTP
 import KnownPlatforms
 import Logging
-import Monitoring
 import NodeAPI
 import NodeBuilders
 import NodeOS
 import Platform
 import StateStore
 import SystemPackage
-import Turns
 
 /// Wires up protokube for a real machine: its steps, their dependencies and the reports.
 struct Run: Sendable {

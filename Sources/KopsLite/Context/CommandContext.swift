@@ -80,7 +80,7 @@ struct CommandContext: Sendable {
         do {
             for line in try await KeyringMove(of: name, in: repository).share() { console.note(line) }
         } catch {
-            let reason = CommandFailure.lines(of: error).joined(separator: "; ")
+            let reason = CommandFailure.reason(of: error)
             console.note("warning: the keyring is still only in a file, because it cannot be shared: \(reason)")
         }
     }

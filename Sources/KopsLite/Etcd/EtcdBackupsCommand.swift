@@ -34,7 +34,7 @@ struct EtcdBackupsCommand: ContextCommand {
         of place: EtcdPlace,
         _ context: CommandContext
     ) async throws -> [String]? {
-        let repository = try options.state.repository(in: context)
+        let repository = try options.target.state.repository(in: context)
         let configs = await CurrentConfiguration(of: place.clusterName, in: repository)?.nodes.values
         guard let url = configs?.lazy.compactMap({ $0.controlPlane?.etcd(place.etcdCluster)?.backupStore }).first else {
             return nil
@@ -51,7 +51,7 @@ struct EtcdBackupsCommand: ContextCommand {
             let whole = Set(copies.filter { $0.damage == nil }.map(\.name))
             return backups.map { whole.contains($0.name) ? "yes" : "no" }
         } catch let error where !(error is CancellationError) {
-            let reason = CommandFailure.lines(of: error).joined(separator: "; ")
+            let reason = CommandFailure.reason(of: error)
             context.console.note("warning: the backupStore cannot be read from here: \(reason)")
             return backups.map { _ in "unknown" }
         }

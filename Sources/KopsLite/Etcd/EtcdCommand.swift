@@ -17,17 +17,14 @@ struct EtcdCommand: ParsableCommand {
 }
 
 struct EtcdOptions: ParsableArguments {
-    @Argument(help: "The cluster's name.")
-    var clusterName: String?
-    @OptionGroup var nameOption: NameOption
-    @OptionGroup var state: StateOption
+    @OptionGroup var target: ClusterArguments
     @Option(name: .customLong("etcd-cluster"), help: "The etcd cluster: main or events.")
     var etcdCluster = "main"
 
     /// The etcd cluster in the store, which may run without Kubernetes and then has no cluster spec.
     func place(in context: CommandContext) async throws -> EtcdPlace {
-        let name = try nameOption.resolve(clusterName, in: context)
-        let repository = try state.repository(in: context)
+        let name = try target.name(in: context)
+        let repository = try target.repository(in: context)
         let place = EtcdPlace(name, etcdCluster, in: repository.store)
         if try await place.isThere() { return place }
         _ = try await repository.existing(name)

@@ -32,7 +32,7 @@ struct EtcdExportCommand: ContextCommand {
 
     func run(in context: CommandContext) async throws {
         let place = try await options.place(in: context)
-        let export = try await BackupExport(backup, of: place, in: options.state.repository(in: context))
+        let export = try await BackupExport(backup, of: place, in: options.target.state.repository(in: context))
         let now = context.world.now
         let path = InputFile.expanded(out)
         if plain {

@@ -52,7 +52,7 @@ struct EtcdRestoreCommand: ContextCommand {
         let restore = EtcdRestore(of: place, in: context.world)
         if abandon { return try await abandon(restore, context) }
 
-        let repository = try options.state.repository(in: context)
+        let repository = try options.target.state.repository(in: context)
         if let from { return try await run(restore, from: InputFile.expanded(from), place, repository, context) }
 
         let plan = try await restore.plan(backup: backup, lost: lost.items, in: repository)

@@ -133,6 +133,17 @@ struct NameOption: ParsableArguments {
     }
 }
 
+/// The cluster of a command that takes its name as the only argument, and its store.
+struct ClusterArguments: ParsableArguments {
+    @Argument(help: "The cluster's name.")
+    var clusterName: String?
+    @OptionGroup var nameOption: NameOption
+    @OptionGroup var state: StateOption
+
+    func name(in context: CommandContext) throws -> String { try nameOption.resolve(clusterName, in: context) }
+    func repository(in context: CommandContext) throws -> ClusterRepository { try state.repository(in: context) }
+}
+
 struct FilenameOption: ParsableArguments {
     @Option(
         name: [.customShort("f"), .customLong("filename")],

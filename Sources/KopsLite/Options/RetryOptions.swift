@@ -18,7 +18,7 @@ struct RetryOptions: ParsableArguments {
             do {
                 return try await attempt()
             } catch let error where elapsed() < limit && failures != count.map(Int.init) {
-                context.console.note("trying again: \(CommandFailure.lines(of: error).joined(separator: "; "))")
+                context.console.note("trying again: \(CommandFailure.reason(of: error))")
                 try await context.world.clock.sleep(for: max(interval?.duration ?? .seconds(10), .seconds(1)))
             }
         }

@@ -35,7 +35,7 @@ struct UpdateReport {
         do {
             try await show()
         } catch let error where !(error is CancellationError) {
-            let reason = CommandFailure.lines(of: error).joined(separator: "; ")
+            let reason = CommandFailure.reason(of: error)
             console.note("warning: the cost to the machines is not known: \(reason)")
             printer.summarize(plan, nil, of: cluster)
         }

@@ -13,10 +13,7 @@ struct GetInstances: ContextCommand {
         aliases: ["instance"]
     )
 
-    @Argument(help: "The cluster's name.")
-    var clusterName: String?
-    @OptionGroup var nameOption: NameOption
-    @OptionGroup var state: StateOption
+    @OptionGroup var target: ClusterArguments
     @OptionGroup var api: APIOptions
     @Option(name: [.short, .long], help: "table, yaml or json.")
     var output: OutputFormat = .table
@@ -31,8 +28,8 @@ struct GetInstances: ContextCommand {
     func run(in context: CommandContext) async throws {
         let context = try api.applied(to: context)
         let printer = try shape.printer(for: output, in: context)
-        let name = try nameOption.resolve(clusterName, in: context)
-        let repository = try state.repository(in: context)
+        let name = try target.name(in: context)
+        let repository = try target.repository(in: context)
         let rows = try await planned(name, repository, context)
         if context.dialect == .kops {
             let cluster = try await ClusterResolver(in: repository).resolvedToInspect(name)

@@ -22,10 +22,7 @@ struct ReconcileClusterCommand: ContextCommand {
             """
     )
 
-    @Argument(help: "The cluster's name.")
-    var clusterName: String?
-    @OptionGroup var nameOption: NameOption
-    @OptionGroup var state: StateOption
+    @OptionGroup var target: ClusterArguments
     @OptionGroup var api: APIOptions
     @Flag(name: [.short, .long], help: "Apply the changes.")
     var yes = false
@@ -43,8 +40,8 @@ struct ReconcileClusterCommand: ContextCommand {
 
     func run(in context: CommandContext) async throws {
         let context = try api.applied(to: context)
-        let repository = try state.repository(in: context)
-        let name = try nameOption.resolve(clusterName, in: context)
+        let repository = try target.repository(in: context)
+        let name = try target.name(in: context)
         var update = UpdateOptions()
         update.expectedPlan = approval.expectPlan
         update.isPreview = !yes

@@ -22,10 +22,7 @@ struct RollingUpdateClusterCommand: ContextCommand {
             """
     )
 
-    @Argument(help: "The cluster's name.")
-    var clusterName: String?
-    @OptionGroup var nameOption: NameOption
-    @OptionGroup var state: StateOption
+    @OptionGroup var target: ClusterArguments
     @OptionGroup var api: APIOptions
     @Flag(name: [.short, .long], help: "Update the machines.")
     var yes = false
@@ -52,11 +49,11 @@ struct RollingUpdateClusterCommand: ContextCommand {
 
     func run(in context: CommandContext) async throws {
         let context = try api.applied(to: context)
-        let name = try nameOption.resolve(clusterName, in: context)
+        let name = try target.name(in: context)
         let update = try await RollingUpdate(
             of: name,
             options: options(),
-            in: state.repository(in: context),
+            in: target.repository(in: context),
             context.world
         )
         let (console, observer) = (context.console, rollout.observer(of: name, in: context))

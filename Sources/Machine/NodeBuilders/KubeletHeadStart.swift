@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import Convergence
-import Core
 import NodeProtocols
 import NodeTasks
 import Synchronization

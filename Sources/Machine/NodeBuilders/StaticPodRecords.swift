@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
-import FoundationEssentials
 import NodeAPI
 package import NodeProtocols
 import SystemPackage

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 public import Convergence
-import Core
 public import NodeProtocols
 package import SystemPackage
 

@@ -2,7 +2,6 @@
 import Convergence
 import FoundationEssentials
 import NodeProtocols
-import SystemPackage
 
 /// What becomes of the objects that a list created but no longer has.
 struct Pruning: Sendable {

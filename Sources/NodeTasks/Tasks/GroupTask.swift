@@ -2,7 +2,6 @@
 public import Convergence
 import Core
 public import NodeProtocols
-import SystemPackage
 
 /// A group of users.
 ///

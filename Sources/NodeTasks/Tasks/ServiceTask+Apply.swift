@@ -2,7 +2,6 @@
 import Convergence
 import Core
 public import NodeProtocols
-import SystemPackage
 
 extension ServiceTask {
     /// Keeps a task from clearing its marker while another, which has seen the unit outdated, has yet to set it.

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 public import Core
 import NodeProtocols
-import SystemPackage
 
 extension ServiceTask {
     /// Plans the steps from the current state to the declared one.

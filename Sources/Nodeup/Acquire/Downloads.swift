@@ -6,7 +6,6 @@ import NodeBuilders
 import NodeOS
 import StateStore
 import SystemPackage
-import Turns
 
 /// Fills the machine's cache of assets.
 struct Downloads {

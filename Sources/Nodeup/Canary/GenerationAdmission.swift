@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
 import FoundationEssentials
-import HTTP
 import NodeAPI
 import NodeBuilders
 import NodeOS

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import Core
 import FoundationEssentials
 import HTTP
 import KubeAPI

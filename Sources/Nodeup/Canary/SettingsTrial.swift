@@ -7,7 +7,6 @@ import NodeAPI
 import NodeBuilders
 import NodeOS
 import NodeTasks
-import Peers
 import StateStore
 import Turns
 

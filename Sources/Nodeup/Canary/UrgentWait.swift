@@ -2,7 +2,6 @@
 import NodeBuilders
 import NodeOS
 import StateStore
-import SystemPackage
 import Turns
 
 /// A control plane's part in an urgent generation, from its tasks until the next one may begin.

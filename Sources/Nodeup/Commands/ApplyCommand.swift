@@ -6,7 +6,6 @@ import Glibc
 import NodeAPI
 import NodeOS
 import NodeTasks
-import SystemPackage
 
 /// `apply` acquires the state, converges the machine and reports.
 struct ApplyCommand: AsyncParsableCommand {

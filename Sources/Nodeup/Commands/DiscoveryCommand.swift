@@ -2,14 +2,12 @@
 import ArgumentParser
 import Core
 import Discovery
-import FoundationEssentials
 import HTTP
 import NodeAPI
 import NodeBuilders
 import NodeOS
 import ObjectStores
 import StateStore
-import SystemPackage
 
 /// `discovery` keeps the machine's local API address on a server that answers.
 struct DiscoveryCommand: AsyncParsableCommand {

@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
 import Convergence
-import Core
 import KubeAPI
-import NodeAPI
 import NodeBuilders
 import NodeOS
 

@@ -2,7 +2,6 @@
 import ArgumentParser
 import Convergence
 import NodeOS
-import NodeTasks
 import SystemPackage
 
 /// `renew` renews certificates that are due.

@@ -6,7 +6,6 @@ import KubeAPI
 import NodeAPI
 import NodeBuilders
 import NodeOS
-import SystemPackage
 
 /// The machine as the probes of its health see it.
 struct ProbeContext: Sendable {

@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
 import FoundationEssentials
-import HTTP
 import NodeAPI
 import NodeBuilders
 import NodeOS
-import SystemPackage
 
 /// Checks the machine between nodeup's runs, and starts `nodeup repair` when there is something to restore or to report.
 struct HealthWatch {

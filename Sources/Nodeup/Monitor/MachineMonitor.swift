@@ -5,7 +5,6 @@ import Monitoring
 import NodeAPI
 import NodeBuilders
 import NodeOS
-import SystemPackage
 
 /// Turns the files that nodeup's runs leave on the machine into metrics and conditions.
 ///

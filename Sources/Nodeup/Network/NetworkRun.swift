@@ -6,7 +6,6 @@ import NodeAPI
 import NodeBuilders
 import NodeOS
 import Synchronization
-import SystemPackage
 
 /// Keeps up the pod network for one version of the machine's inputs.
 ///

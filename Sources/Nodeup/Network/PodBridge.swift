@@ -3,7 +3,6 @@ import Core
 import NodeAPI
 import NodeBuilders
 import NodeOS
-import SystemPackage
 
 /// The bridge of this machine's pods as the CNI plugin has left it, which creates it with the first pod.
 struct PodBridge {

@@ -4,7 +4,6 @@ import NodeAPI
 import NodeBuilders
 import NodeOS
 import NodeTasks
-import SystemPackage
 
 /// A bridge for this machine's pods, and a route to those of every other node, on the same link or through a tunnel.
 struct PodNetwork {

@@ -6,7 +6,7 @@ import Synchronization
 
 /// Follows the table of routes that control planes publish, or the Nodes themselves while there is none.
 ///
-/// There is none in the first seconds of a cluster, nor while its control planes run an earlier release.
+/// There is none in the first seconds of a cluster.
 final class RouteWatch: Sendable {
     private let published: Informer
     private let nodes: Informer

@@ -5,7 +5,6 @@ import NodeAPI
 import NodeBuilders
 import NodeOS
 import Platform
-import SystemPackage
 
 /// Pulls images with the cluster's mirrors and proxy, and with the same credentials as kubelet.
 struct ImagePull: Sendable {

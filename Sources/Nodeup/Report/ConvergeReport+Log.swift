@@ -2,7 +2,6 @@
 import Convergence
 import Core
 import NodeTasks
-import SystemPackage
 
 extension ConvergeReport {
     /// More changes than these are a machine's first run, or as good as that.

@@ -2,7 +2,6 @@
 import Core
 import NodeBuilders
 import NodeOS
-import SystemPackage
 
 extension ImageReceipt {
     /// Removes a receipt that no longer holds, with the archives, whose contents tasks would take on trust.

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import NodeAPI
 import NodeOS
 
 /// Removes the containers that kubelet has started, which outlive both kubelet and their runtime.

@@ -121,8 +121,6 @@ struct CatalogueEntry: Sendable {
         }
     }
 
-    var allFiles: [AddonFile] { releases.flatMap(files) }
-
     private static func bare(_ version: String) -> String { String(version.trimmingPrefix("v")) }
 }
 

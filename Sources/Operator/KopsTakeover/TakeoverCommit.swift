@@ -3,7 +3,6 @@ import CloudObjects
 import Clouds
 import ClusterAPI
 import ClusterState
-import Core
 import StateStore
 import Update
 

@@ -5,7 +5,6 @@ import Core
 import Etcd
 import EtcdRecords
 import Foundation
-import PKI
 import Processes
 import StateStore
 import SystemPackage

@@ -2,10 +2,8 @@
 import ClusterAPI
 import ClusterState
 import Core
-import FoundationEssentials
 import HTTP
 import KubeAPI
-import PKI
 import Rollout
 import StateStore
 
@@ -129,7 +127,7 @@ final class TakeoverJournal {
             }
             return try await check(api)
         } catch let error where error is FetchError || error is KubeError || (error as? Failure)?.kind == .waiting {
-            return "the API does not answer (\(CommandFailure.lines(of: error).joined(separator: "; ")))"
+            return "the API does not answer (\(CommandFailure.reason(of: error)))"
         }
     }
 }

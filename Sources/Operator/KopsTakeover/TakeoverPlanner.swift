@@ -6,7 +6,6 @@ import ClusterAPI
 import ClusterState
 import Core
 import KubeAPI
-import PKI
 import StateStore
 import Update
 
@@ -157,7 +156,7 @@ struct TakeoverPlanner {
             }
         } catch {
             throw CommandFailure(
-                "its API does not answer: \(CommandFailure.lines(of: error).joined(separator: "; "))",
+                "its API does not answer: \(CommandFailure.reason(of: error))",
                 remedy: "run this where kubectl works, once kops validate cluster passes"
             )
         }

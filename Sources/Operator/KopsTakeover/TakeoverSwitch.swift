@@ -3,10 +3,8 @@ import CloudObjects
 import Clouds
 import ClusterAPI
 import ClusterState
-import Core
 import EtcdRecords
 import Foundation
-import KubeAPI
 import StateStore
 import Update
 

@@ -145,7 +145,7 @@ final class RolloutWatch {
             return try await check(drain())
         } catch let error where error is FetchError || error is KubeError || (error as? Failure)?.kind == .waiting {
             (client, isUnanswered) = (nil, true)
-            return "Kubernetes does not answer (\(CommandFailure.lines(of: error).joined(separator: "; ")))"
+            return "Kubernetes does not answer (\(CommandFailure.reason(of: error)))"
         }
     }
 

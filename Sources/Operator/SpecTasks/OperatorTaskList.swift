@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 package import ClusterAPI
-import Convergence
 import Core
 import NodeBuilders
 import NodeTasks

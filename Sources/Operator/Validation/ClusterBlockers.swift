@@ -38,7 +38,7 @@ struct ClusterBlockers {
                 findings.problems += found.problems
                 findings.warnings += found.warnings
             } catch let error where !(error is CancellationError) {
-                let reason = CommandFailure.lines(of: error).joined(separator: "; ")
+                let reason = CommandFailure.reason(of: error)
                 findings.warnings.append(
                     .init(kind: "Cluster", name: cluster, message: "\(subject) were not checked: \(reason)")
                 )

@@ -209,7 +209,7 @@ struct ClusterObservation: Sendable {
     }
 
     private static func line(of error: any Error) -> String {
-        CommandFailure.lines(of: error).joined(separator: "; ")
+        CommandFailure.reason(of: error)
     }
 }
 

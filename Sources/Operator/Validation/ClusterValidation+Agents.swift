@@ -3,7 +3,6 @@ import Clouds
 import ClusterAPI
 import ClusterState
 import Core
-import FoundationEssentials
 import Machines
 
 extension ClusterValidation {

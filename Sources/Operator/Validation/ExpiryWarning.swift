@@ -24,7 +24,7 @@ package struct ExpiryWarning {
                 lines += try await usage.publicPart(of: name).map { ofAuthority(name, expiring: $0.end) } ?? []
             } catch {
                 lines.append(
-                    "the expiry of \(name) was not checked: \(CommandFailure.lines(of: error).joined(separator: "; "))"
+                    "the expiry of \(name) was not checked: \(CommandFailure.reason(of: error))"
                 )
             }
         }

@@ -120,8 +120,7 @@ struct StaleStatuses: Sendable {
             // kubelet's debugging handlers are switched off, so there is nothing to wait for.
             return nil
         } catch {
-            let reason = CommandFailure.lines(of: error).joined(separator: "; ")
-            fault = "its kubelet cannot be asked which pods run: \(reason)"
+            fault = "its kubelet cannot be asked which pods run: \(CommandFailure.reason(of: error))"
         }
         let message = "node \"\(node)\" or etcd has just been started or changed, and \(fault)"
         return .init(kind: "Node", name: node, message: message, unreadyNode: node)

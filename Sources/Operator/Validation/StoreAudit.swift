@@ -137,7 +137,7 @@ package struct StoreAudit {
     }
 
     private static func unchecked(_ subject: String, _ error: any Error) -> String {
-        "\(subject) could not be checked: \(CommandFailure.lines(of: error).joined(separator: "; "))"
+        "\(subject) could not be checked: \(CommandFailure.reason(of: error))"
     }
 
     /// The older and missing objects that no other line starts with, and how these warnings end.

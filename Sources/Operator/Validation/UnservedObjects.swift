@@ -29,7 +29,7 @@ struct UnservedObjects {
             return try await policies() + loadBalancers() + claims()
                 + LostVolumes(api: api, nodes: nodes, pods: pods).warnings()
         } catch {
-            let reason = CommandFailure.lines(of: error).joined(separator: "; ")
+            let reason = CommandFailure.reason(of: error)
             return [
                 .init(
                     kind: "Cluster",

@@ -7,7 +7,6 @@ import HTTP
 import Logging
 import NodeAPI
 import NodeOS
-import Platform
 import StateStore
 import SystemPackage
 

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
-import FoundationEssentials
 import KnownPlatforms
 import KubeAPI
 import NodeAPI

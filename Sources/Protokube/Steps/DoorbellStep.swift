@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
-import KubeAPI
 import Turns
 
 /// Rings the `Doorbell` for each generation that this machine follows, since the CLI may not reach the API.

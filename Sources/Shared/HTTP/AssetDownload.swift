@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
-import SystemPackage
 
 /// Downloads a file into the cache, trying its sources in turn until one succeeds or all have failed.
 struct AssetDownload {

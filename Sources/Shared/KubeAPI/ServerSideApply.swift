@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-
 public import Core
-import HTTP
 
 extension KubeClient {
     /// Creates or changes an object by server-side apply.

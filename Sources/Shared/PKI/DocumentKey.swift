@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import Crypto
-import FoundationEssentials
 import SwiftASN1
 import X509
 

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 package import Core
-import FoundationEssentials
 import KubeAPI
 
 /// A control plane's part in the waves; all of them may run it at once.

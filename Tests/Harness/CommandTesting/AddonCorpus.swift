@@ -89,3 +89,7 @@ extension SampleSpecs {
         )
     }
 }
+
+extension CatalogueEntry {
+    var allFiles: [AddonFile] { releases.flatMap(files) }
+}

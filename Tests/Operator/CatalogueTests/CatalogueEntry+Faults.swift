@@ -55,3 +55,25 @@ extension CatalogueEntry {
         return value?.array?.flatMap(texts) ?? value?.scalarText.map { [$0] } ?? []
     }
 }
+
+extension AddonNeeds {
+    /// The names that an entry may have below `needs`.
+    fileprivate static let members: Set<String> = [
+        "chains", "controlPlaneLabels", "everyNode", "files", "kubelet", "machineNetwork", "mounts", "permissions",
+        "ports", "privateDirectories", "serviceAccount", "sysctls", "tokenWebhook", "tolerations", "workload",
+    ]
+
+    /// Whether a text can be one of the ``ports``.
+    ///
+    /// Every firewall admits all of TCP and UDP between machines, except for etcd's ports, which no add-on may have.
+    fileprivate static func isPort(_ text: String) -> Bool {
+        let parts = text.split(separator: "/")
+        guard parts.count == 2, let number = Int(parts[1]) else { return false }
+        switch parts[0] {
+        case "ip": return (1...255).contains(number)
+        case "udp": return (1...65535).contains(number)
+        case "tcp": return (1...65535).contains(number) && !EtcdClusterConfig.portRange.contains(number)
+        default: return false
+        }
+    }
+}

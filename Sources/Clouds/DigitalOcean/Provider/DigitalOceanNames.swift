@@ -3,8 +3,6 @@ import CloudClients
 import CloudObjects
 import Clouds
 import ClusterAPI
-import Core
-import HTTP
 import ObjectStores
 
 /// The names of a cluster's resources, which are those of kops, and its tags.

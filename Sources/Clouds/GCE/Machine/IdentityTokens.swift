@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-
 import CloudClients
 import Core
-import Crypto
 import CryptoExtras
 import FoundationEssentials
 import HTTP

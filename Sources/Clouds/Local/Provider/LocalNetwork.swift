@@ -3,7 +3,6 @@ import CloudObjects
 import Core
 import HostFiles
 import Processes
-import SystemPackage
 
 /// The machines' bridge, the host's address on it, and their way out of the host.
 struct LocalNetwork: CloudObject {

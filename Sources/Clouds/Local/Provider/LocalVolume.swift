@@ -3,7 +3,6 @@ import CloudObjects
 import Clouds
 import Core
 import HostFiles
-import SystemPackage
 
 /// A volume: a sparse image file with a record of its labels.
 struct LocalVolume: CloudObject {

@@ -3,7 +3,6 @@ package import ClusterAPI
 import Core
 import HostFiles
 import Subprocess
-import SystemPackage
 
 /// Runs programs as root on other machines.
 package protocol RemoteShell: Sendable {

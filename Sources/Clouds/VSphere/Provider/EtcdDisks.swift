@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-
 import CloudClients
 import CloudObjects
 import Core
-import HTTP
 
 /// One of etcd's disks on a machine.
 ///

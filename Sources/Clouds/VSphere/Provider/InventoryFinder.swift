@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-
 import CloudClients
 import Core
 import Glibc
-import HTTP
 import ObjectStores
 
 /// Finds things in vCenter's inventory as govc does: by a whole path, by one below their usual folder, or by a pattern for

@@ -22,10 +22,7 @@ struct AdoptClusterCommand: ContextCommand {
             """
     )
 
-    @Argument(help: "The cluster's name.")
-    var clusterName: String?
-    @OptionGroup var nameOption: NameOption
-    @OptionGroup var state: StateOption
+    @OptionGroup var target: ClusterArguments
     @Option(
         help: ArgumentHelp(
             "kops' state store, such as s3://bucket; --state has to be another prefix.",
@@ -56,7 +53,7 @@ struct AdoptClusterCommand: ContextCommand {
     }
 
     func run(in context: CommandContext) async throws {
-        let (name, console) = (try nameOption.resolve(clusterName, in: context), context.console)
+        let (name, console) = (try target.name(in: context), context.console)
         var options = TakeoverOptions()
         options.source = from.map { $0.hasSuffix("/") ? String($0.dropLast()) : $0 }
         (options.edits, options.etcdBinaries, options.expectedPlan) = (
@@ -65,7 +62,7 @@ struct AdoptClusterCommand: ContextCommand {
         let takeover = try await ClusterTakeover(
             of: name,
             options: options,
-            in: state.repository(in: context),
+            in: target.repository(in: context),
             context.world
         )
         if abandon { return try await abandon(takeover, of: name, console) }

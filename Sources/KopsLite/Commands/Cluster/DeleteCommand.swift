@@ -28,10 +28,7 @@ struct DeleteClusterCommand: ContextCommand {
         abstract: "Delete a cluster; without --yes, only show what would be deleted."
     )
 
-    @Argument(help: "The cluster's name.")
-    var clusterName: String?
-    @OptionGroup var nameOption: NameOption
-    @OptionGroup var state: StateOption
+    @OptionGroup var target: ClusterArguments
     @Flag(help: "Delete the cloud resources of a cluster that is not in the state store.")
     var external = false
     @Option(help: "The region of a cluster in a public cloud.")
@@ -57,8 +54,8 @@ struct DeleteClusterCommand: ContextCommand {
     }
 
     func run(in context: CommandContext) async throws {
-        let name = try nameOption.resolve(clusterName, in: context)
-        let repository = try state.repository(in: context)
+        let name = try target.name(in: context)
+        let repository = try target.repository(in: context)
         let keys = try await repository.store.list(ClusterLayout(clusterName: name).root())
         try await repository.refuseFolderOfKops(name)
         if keys.isEmpty, !external { _ = try await repository.existing(name) }

@@ -14,15 +14,12 @@ struct PreflightCommand: ContextCommand {
             """
     )
 
-    @Argument(help: "The cluster's name.")
-    var clusterName: String?
-    @OptionGroup var nameOption: NameOption
-    @OptionGroup var state: StateOption
+    @OptionGroup var target: ClusterArguments
 
     func run(in context: CommandContext) async throws {
-        let repository = try state.repository(in: context)
+        let repository = try target.repository(in: context)
         let cluster = try await ClusterResolver(in: repository).resolvedToInspect(
-            try nameOption.resolve(clusterName, in: context)
+            try target.name(in: context)
         )
         let checks = try await Preflight.run(for: cluster, in: repository, context.world)
         for check in checks {

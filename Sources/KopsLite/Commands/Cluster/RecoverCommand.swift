@@ -25,10 +25,7 @@ struct RecoverClusterCommand: PlanningCommand {
             """
     )
 
-    @Argument(help: "The cluster's name.")
-    var clusterName: String?
-    @OptionGroup var nameOption: NameOption
-    @OptionGroup var state: StateOption
+    @OptionGroup var target: ClusterArguments
     @Option(help: "A file from etcd export, or the URL that was the backupStore of etcd main.")
     var from: String
     @Option(help: "The backup in the second store; defaults to the newest one that is not damaged.")
@@ -50,9 +47,9 @@ struct RecoverClusterCommand: PlanningCommand {
     }
 
     func run(in context: CommandContext) async throws {
-        let name = try nameOption.resolve(clusterName, in: context)
-        let repository = try state.repository(in: context)
-        try state.createDirectory(in: context)
+        let name = try target.name(in: context)
+        let repository = try target.repository(in: context)
+        try target.state.createDirectory(in: context)
         let console = context.console
         var recovery = ClusterRecovery(of: name, in: repository, context.world)
         recovery.copyTimeout = wait?.duration ?? recovery.copyTimeout
@@ -97,7 +94,7 @@ struct RecoverClusterCommand: PlanningCommand {
                 details: ["the store is recovered; \(Self.publication(of: name))"]
             )
         }
-        if let keyring = state.keyring {
+        if let keyring = target.state.keyring {
             console.line(" * give these commands the keyring too: export KOPSLITE_KEYRING=\(keyring.shellQuoted)")
         }
         if !plan.restores, plan.survivors == nil, plan.backup != nil {

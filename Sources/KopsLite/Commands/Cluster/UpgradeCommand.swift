@@ -26,10 +26,7 @@ struct UpgradeClusterCommand: ContextCommand {
             """
     )
 
-    @Argument(help: "The cluster's name.")
-    var clusterName: String?
-    @OptionGroup var nameOption: NameOption
-    @OptionGroup var state: StateOption
+    @OptionGroup var target: ClusterArguments
     @Option(help: "The channel that recommends releases: stable, none, a URL or a file; it replaces spec.channel.")
     var channel: String?
     @Option(help: "The release to declare instead of the channel's, such as 1.37.3.")
@@ -50,8 +47,8 @@ struct UpgradeClusterCommand: ContextCommand {
     func run(in context: CommandContext) async throws {
         let destination = try to.map { try UpgradeTarget($0, of: "--to") }
         let release = try kubernetesVersion.map { try UpgradeTarget($0, of: "--kubernetes-version") }
-        let repository = try state.repository(in: context)
-        let name = try nameOption.resolve(clusterName, in: context)
+        let repository = try target.repository(in: context)
+        let name = try target.name(in: context)
 
         var upgrade = try await ClusterUpgrade(
             of: name,

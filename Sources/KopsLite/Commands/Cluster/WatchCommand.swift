@@ -25,10 +25,7 @@ struct WatchClusterCommand: ContextCommand {
             """
     )
 
-    @Argument(help: "The cluster's name.")
-    var clusterName: String?
-    @OptionGroup var nameOption: NameOption
-    @OptionGroup var state: StateOption
+    @OptionGroup var target: ClusterArguments
     @Flag(help: "Show the current status once and exit.")
     var once = false
     @Flag(help: "Exit once every machine has converged.")
@@ -37,9 +34,9 @@ struct WatchClusterCommand: ContextCommand {
     var timeout: DurationArgument?
 
     func run(in context: CommandContext) async throws {
-        let repository = try state.repository(in: context)
+        let repository = try target.repository(in: context)
         let cluster = try await ClusterResolver(in: repository).resolvedToInspect(
-            try nameOption.resolve(clusterName, in: context)
+            try target.name(in: context)
         )
         let cloud = try? context.world.cloud(named: cluster.cluster.spec.cloudProvider, for: repository)
         var screen = WatchScreen(console: context.console)

@@ -10,17 +10,14 @@ struct GetAddons: ContextCommand {
         aliases: ["addon"]
     )
 
-    @Argument(help: "The cluster's name.")
-    var clusterName: String?
-    @OptionGroup var nameOption: NameOption
-    @OptionGroup var state: StateOption
+    @OptionGroup var target: ClusterArguments
     @Option(name: [.short, .long], help: "table, yaml or json.")
     var output: OutputFormat = .table
 
     func run(in context: CommandContext) async throws {
-        let repository = try state.repository(in: context)
+        let repository = try target.repository(in: context)
         let cluster = try await ClusterResolver(in: repository).resolvedToInspect(
-            try nameOption.resolve(clusterName, in: context)
+            try target.name(in: context)
         )
         let survey = try await AddonSurvey(of: cluster, in: repository, context.world)
         if let failure = survey.failure { context.console.note("warning: the API server does not answer: \(failure)") }

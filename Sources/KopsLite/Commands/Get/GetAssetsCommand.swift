@@ -15,10 +15,7 @@ struct GetAssets: ContextCommand {
         abstract: "Show every file and image that a cluster needs, or copy the files to a mirror."
     )
 
-    @Argument(help: "The cluster's name.")
-    var clusterName: String?
-    @OptionGroup var nameOption: NameOption
-    @OptionGroup var state: StateOption
+    @OptionGroup var target: ClusterArguments
     @Flag(help: "Copy the files to the mirror given by --to.")
     var copy = false
     @Option(help: "The mirror: a directory or bucket, such as file:///srv/assets or s3://bucket/assets.")
@@ -34,9 +31,9 @@ struct GetAssets: ContextCommand {
     }
 
     func run(in context: CommandContext) async throws {
-        let repository = try state.repository(in: context)
+        let repository = try target.repository(in: context)
         let cluster = try await ClusterResolver(in: repository).resolvedToInspect(
-            try nameOption.resolve(clusterName, in: context)
+            try target.name(in: context)
         )
         let lock = try await AssetLock.resolve(for: cluster, of: repository, in: context.world)
         if let to {
@@ -84,8 +81,7 @@ struct GetAssets: ContextCommand {
             pulled = try await PulledImage.all(of: cluster, besides: lock, in: repository, context.world)
         } catch {
             guard ImageRewrite(cluster.cluster.spec) == nil else { throw error }
-            let cause = CommandFailure.lines(of: error).joined(separator: "; ")
-            context.console.note("warning: the images are left out: \(cause)")
+            context.console.note("warning: the images are left out: \(CommandFailure.reason(of: error))")
         }
         try ObjectPrinter(in: context).documents([KopsShapes.assets(lock.assets, images: pulled)], format: output)
     }
@@ -127,18 +123,15 @@ struct BundleCommand: ContextCommand {
             """
     )
 
-    @Argument(help: "The cluster's name.")
-    var clusterName: String?
-    @OptionGroup var nameOption: NameOption
-    @OptionGroup var state: StateOption
+    @OptionGroup var target: ClusterArguments
     @Option(help: "The directory to write to; created if it does not exist.")
     var out: String
     @Option(help: "The URL at which machines will find DIR/assets; defaults to file://DIR/assets.")
     var url: String?
 
     func run(in context: CommandContext) async throws {
-        let repository = try state.repository(in: context)
-        let name = try nameOption.resolve(clusterName, in: context)
+        let repository = try target.repository(in: context)
+        let name = try target.name(in: context)
         let cluster = try await ClusterResolver(in: repository).resolvedToInspect(name)
         let directory = try Self.absolute(out)
         let assets = "file://\(directory)/assets"

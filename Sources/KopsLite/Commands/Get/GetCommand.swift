@@ -117,10 +117,7 @@ struct GetAll: ContextCommand {
         abstract: "Show a cluster and its instance groups."
     )
 
-    @Argument(help: "The cluster's name.")
-    var clusterName: String?
-    @OptionGroup var nameOption: NameOption
-    @OptionGroup var state: StateOption
+    @OptionGroup var target: ClusterArguments
     @Option(name: [.short, .long], help: "table, yaml or json.")
     var output: OutputFormat = .table
     @OptionGroup var shape: ListOption
@@ -128,8 +125,8 @@ struct GetAll: ContextCommand {
     func run(in context: CommandContext) async throws {
         var printer = try shape.printer(for: output, in: context)
         printer.hasBrackets = true
-        let repository = try state.repository(in: context)
-        let cluster = try await repository.existing(try nameOption.resolve(clusterName, in: context))
+        let repository = try target.repository(in: context)
+        let cluster = try await repository.existing(try target.name(in: context))
         let groups = try await repository.groups(of: cluster.metadata.name)
         guard output == .table else {
             var keys: [APIObject] = []

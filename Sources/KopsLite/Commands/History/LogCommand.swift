@@ -10,10 +10,7 @@ struct LogCommand: ContextCommand {
         abstract: "Show a cluster's generations, newest first."
     )
 
-    @Argument(help: "The cluster's name.")
-    var clusterName: String?
-    @OptionGroup var nameOption: NameOption
-    @OptionGroup var state: StateOption
+    @OptionGroup var target: ClusterArguments
     @Option(help: "The number of generations to show.")
     var limit = 20
     @Option(name: [.short, .long], help: "table, yaml or json.")
@@ -24,8 +21,8 @@ struct LogCommand: ContextCommand {
     }
 
     func run(in context: CommandContext) async throws {
-        let repository = try state.repository(in: context)
-        let name = try nameOption.resolve(clusterName, in: context)
+        let repository = try target.repository(in: context)
+        let name = try target.name(in: context)
         _ = try await repository.existing(name)
         // One more than requested, to compare the oldest one shown with.
         let history = try await repository.generations(of: name).history(limit: min(limit, Int.max - 1) + 1)

@@ -21,22 +21,19 @@ struct ToolboxMoveKeyring: ContextCommand {
         case file
     }
 
-    @Argument(help: "The cluster's name.")
-    var clusterName: String?
-    @OptionGroup var nameOption: NameOption
-    @OptionGroup var state: StateOption
+    @OptionGroup var target: ClusterArguments
     @Option(help: "Where the keyring goes.")
     var to: Destination?
     @Flag(name: [.short, .long], help: "Move the keyring.")
     var yes = false
 
     func run(in context: CommandContext) async throws {
-        let name = try nameOption.resolve(clusterName, in: context)
+        let name = try target.name(in: context)
         guard yes else {
             let goal = to == .shared ? "share the keyring" : "move the keyring to this machine"
             return context.console.line("Must specify --yes to \(goal)")
         }
-        let repository = try state.repository(in: context)
+        let repository = try target.repository(in: context)
         let lines =
             switch to {
             case .shared: try await KeyringMove(of: name, in: repository).share()

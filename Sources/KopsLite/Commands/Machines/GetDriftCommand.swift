@@ -14,17 +14,14 @@ struct GetDrift: ContextCommand {
             """
     )
 
-    @Argument(help: "The cluster's name.")
-    var clusterName: String?
-    @OptionGroup var nameOption: NameOption
-    @OptionGroup var state: StateOption
+    @OptionGroup var target: ClusterArguments
     @Option(name: [.short, .long], help: "table, yaml or json.")
     var output: OutputFormat = .table
 
     func run(in context: CommandContext) async throws {
-        let repository = try state.repository(in: context)
+        let repository = try target.repository(in: context)
         let cluster = try await ClusterResolver(in: repository).resolvedToInspect(
-            try nameOption.resolve(clusterName, in: context)
+            try target.name(in: context)
         )
         let view = DriftView(
             declared: cluster.machines.map(\.name),

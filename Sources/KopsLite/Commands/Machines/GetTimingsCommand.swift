@@ -12,15 +12,12 @@ struct GetTimings: ContextCommand {
         abstract: "Show where time was spent when a cluster's machines last started."
     )
 
-    @Argument(help: "The cluster's name.")
-    var clusterName: String?
-    @OptionGroup var nameOption: NameOption
-    @OptionGroup var state: StateOption
+    @OptionGroup var target: ClusterArguments
 
     func run(in context: CommandContext) async throws {
-        let repository = try state.repository(in: context)
+        let repository = try target.repository(in: context)
         let cluster = try await ClusterResolver(in: repository).resolvedToInspect(
-            try nameOption.resolve(clusterName, in: context)
+            try target.name(in: context)
         )
         let board = try await StatusBoard.read(of: cluster.name, in: repository.store, withSpans: true)
         let ready = try await readyTimes(of: cluster, repository, context)

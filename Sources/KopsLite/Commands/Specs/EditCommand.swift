@@ -34,14 +34,11 @@ struct EditClusterCommand: ContextCommand {
         abstract: "Edit a cluster's spec; with --set or --unset, without an editor."
     )
 
-    @Argument(help: "The cluster's name.")
-    var clusterName: String?
-    @OptionGroup var nameOption: NameOption
-    @OptionGroup var state: StateOption
+    @OptionGroup var target: ClusterArguments
     @OptionGroup var fields: FieldOptions
 
     func run(in context: CommandContext) async throws {
-        try await SpecChange(in: nameOption.resolve(clusterName, in: context), state, context).run(fields.edits())
+        try await SpecChange(in: target.name(in: context), target.state, context).run(fields.edits())
     }
 }
 

@@ -10,16 +10,13 @@ struct CreateSSHPublicKeyCommand: ContextCommand {
         abstract: "Declare the public key for SSH logins to machines in a public cloud."
     )
 
-    @Argument(help: "The cluster's name.")
-    var clusterName: String?
-    @OptionGroup var nameOption: NameOption
-    @OptionGroup var state: StateOption
+    @OptionGroup var target: ClusterArguments
     @Option(name: [.customShort("i"), .long], help: "A file with the public key.")
     var sshPublicKey: String
 
     func run(in context: CommandContext) async throws {
-        let repository = try state.repository(in: context)
-        let name = try nameOption.resolve(clusterName, in: context)
+        let repository = try target.repository(in: context)
+        let name = try target.name(in: context)
         let object = APIObject.sshCredential(try context.sshCredential(in: sshPublicKey, of: name))
         let declaration = Declaration(clusterName: name, objects: [object])
         try await declaration.check(in: repository)
@@ -36,16 +33,13 @@ struct DeleteSSHPublicKeyCommand: ContextCommand {
         abstract: "Delete the public key for SSH logins; without --yes, only show it."
     )
 
-    @Argument(help: "The cluster's name.")
-    var clusterName: String?
-    @OptionGroup var nameOption: NameOption
-    @OptionGroup var state: StateOption
+    @OptionGroup var target: ClusterArguments
     @Flag(name: [.short, .long], help: "Delete the key.")
     var yes = false
 
     func run(in context: CommandContext) async throws {
-        let repository = try state.repository(in: context)
-        let name = try nameOption.resolve(clusterName, in: context)
+        let repository = try target.repository(in: context)
+        let name = try target.name(in: context)
         _ = try await repository.existing(name)
         let references = try await repository.sshCredentials(of: name).map { APIObject.sshCredential($0).reference }
         guard !references.isEmpty else { throw CommandFailure("\(name) has no public key for SSH") }
@@ -75,18 +69,15 @@ struct GetSSHPublicKeys: ContextCommand {
         aliases: ["sshpublickey", "ssh"]
     )
 
-    @Argument(help: "The cluster's name.")
-    var clusterName: String?
-    @OptionGroup var nameOption: NameOption
-    @OptionGroup var state: StateOption
+    @OptionGroup var target: ClusterArguments
     @Option(name: [.short, .long], help: "table, yaml or json.")
     var output: OutputFormat = .table
     @OptionGroup var shape: ListOption
 
     func run(in context: CommandContext) async throws {
         let printer = try shape.printer(for: output, in: context)
-        let repository = try state.repository(in: context)
-        let name = try await repository.existing(try nameOption.resolve(clusterName, in: context)).metadata.name
+        let repository = try target.repository(in: context)
+        let name = try await repository.existing(try target.name(in: context)).metadata.name
         let keys = try await repository.sshCredentials(of: name)
         if context.dialect == .kops, output != .table, !shape.list {
             return try printer.documents([KopsShapes.publicKeys(keys)], format: output)

@@ -14,10 +14,7 @@ struct ToolboxDump: ContextCommand {
         discussion: "Changes nothing. Anything that cannot be gathered is listed and skipped."
     )
 
-    @Argument(help: "The cluster's name.")
-    var clusterName: String?
-    @OptionGroup var nameOption: NameOption
-    @OptionGroup var state: StateOption
+    @OptionGroup var target: ClusterArguments
     @Option(help: "The archive, which must not exist; defaults to NAME-TIME.tar.")
     var out: String?
     @Flag(help: "Skip consoles and logs, so that nothing is run on any machine.")
@@ -41,8 +38,8 @@ struct ToolboxDump: ContextCommand {
     func run(in context: CommandContext) async throws {
         // kops takes an empty directory for none.
         let dir = self.dir == "" ? nil : self.dir
-        let name = try nameOption.resolve(clusterName, in: context)
-        let repository = try state.repository(in: context)
+        let name = try target.name(in: context)
+        let repository = try target.repository(in: context)
         if let output {
             if cloudResources {
                 try await ObjectPrinter(console: context.console).documents(

@@ -13,10 +13,7 @@ struct ToolboxReaderKey: ContextCommand {
         discussion: "Keep it secret. On bare-metal machines, save it as \(ReaderKey.path), readable only by root."
     )
 
-    @Argument(help: "The cluster's name.")
-    var clusterName: String?
-    @OptionGroup var nameOption: NameOption
-    @OptionGroup var state: StateOption
+    @OptionGroup var target: ClusterArguments
     @Option(help: "control-plane or node.")
     var role: String
 
@@ -24,8 +21,8 @@ struct ToolboxReaderKey: ContextCommand {
         guard let role = InstanceRole(rawValue: role) else {
             throw CommandFailure("there is no role \(role)", remedy: "use control-plane or node")
         }
-        let repository = try state.repository(in: context)
-        let name = try nameOption.resolve(clusterName, in: context)
+        let repository = try target.repository(in: context)
+        let name = try target.name(in: context)
         _ = try await repository.existing(name)
         let keyring = try await repository.currentKeyring(of: name)
         let key = try keyring.key(of: SecretReader(role))
@@ -41,10 +38,7 @@ struct ToolboxMachineKey: ContextCommand {
             "Save it on the machine as \(MachineKey.path), readable only by root. A worker has a day to join with it."
     )
 
-    @Argument(help: "The cluster's name.")
-    var clusterName: String?
-    @OptionGroup var nameOption: NameOption
-    @OptionGroup var state: StateOption
+    @OptionGroup var target: ClusterArguments
     @Option(help: "The machine's name, as in its boot configuration.")
     var machine: String
     @Option(help: "The IPv4 address at which other machines reach it.")
@@ -52,9 +46,9 @@ struct ToolboxMachineKey: ContextCommand {
 
     func run(in context: CommandContext) async throws {
         try requireIPv4(address)
-        let repository = try state.repository(in: context)
+        let repository = try target.repository(in: context)
         let cluster = try await ClusterResolver(in: repository).resolvedToInspect(
-            try nameOption.resolve(clusterName, in: context)
+            try target.name(in: context)
         )
         guard let declared = cluster.machines.first(where: { $0.name == machine }) else {
             throw CommandFailure(
@@ -85,10 +79,7 @@ struct ToolboxBootConfig: ContextCommand {
             + " its machine-key and its role's reader-key."
     )
 
-    @Argument(help: "The cluster's name.")
-    var clusterName: String?
-    @OptionGroup var nameOption: NameOption
-    @OptionGroup var state: StateOption
+    @OptionGroup var target: ClusterArguments
     @Option(help: "The machine's instance group.")
     var group: String
     @Option(help: "The machine's name: GROUP-1, GROUP-2 and so on, up to the group's minSize.")
@@ -97,8 +88,8 @@ struct ToolboxBootConfig: ContextCommand {
     var address: String
 
     func run(in context: CommandContext) async throws {
-        let repository = try state.repository(in: context)
-        let name = try nameOption.resolve(clusterName, in: context)
+        let repository = try target.repository(in: context)
+        let name = try target.name(in: context)
         let cluster = try await ClusterResolver(in: repository).resolvedToInspect(name)
         try check(in: cluster)
         var boot = BootConfig(

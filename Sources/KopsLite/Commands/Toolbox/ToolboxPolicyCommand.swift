@@ -120,7 +120,7 @@ struct ToolboxPolicy: ContextCommand {
             do {
                 cluster = try await state.repository(in: context).cluster(name)
             } catch let error where !(error is CancellationError) {
-                let reason = CommandFailure.lines(of: error).joined(separator: "; ")
+                let reason = CommandFailure.reason(of: error)
                 context.console.note("warning: what the spec of \(name) needs besides is left out: \(reason)")
             }
         }

@@ -3,7 +3,6 @@ import Core
 public import HTTP
 public import Processes
 import Synchronization
-import SystemPackage
 
 /// Leads the local address to an API server with iptables, so that no process lies in the path.
 public final class FilterRoute: Route {

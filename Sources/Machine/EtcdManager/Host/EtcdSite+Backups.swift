@@ -2,7 +2,6 @@
 import Core
 import Processes
 import StateStore
-import SystemPackage
 
 /// The backups of the etcd cluster.
 extension EtcdSite {

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import HTTP
 
 /// Keeps an etcd cluster from running out of space: it defragments one member at a time, and disarms the quota alarm
 /// once there is space again.

@@ -4,7 +4,6 @@ import Core
 import NodeProtocols
 import NodeTasks
 import PKI
-import SystemPackage
 
 /// Replaces kubelet's certificates if a former authority signed them.
 ///

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import Core
 package import NodeAPI
 
 /// What a change of one part of its configuration does to a machine; ``all`` has a row for every part.

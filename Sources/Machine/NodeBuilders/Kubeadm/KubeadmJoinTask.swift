@@ -3,7 +3,6 @@ import Convergence
 import Core
 import NodeProtocols
 import NodeTasks
-import SystemPackage
 
 /// Runs `kubeadm join` on a worker whose kubelet has never had a certificate.
 struct KubeadmJoinTask: NodeTask {

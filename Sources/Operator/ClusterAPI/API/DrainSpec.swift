@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import Core
 package import NodeAPI
 
 /// How long drains wait for load balancers, instead of what their kinds need.

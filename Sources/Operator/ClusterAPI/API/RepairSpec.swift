@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import Core
 package import NodeAPI
 
 /// Asks that the dead workers of a group be replaced.

@@ -21,26 +21,6 @@ package struct AddonNeeds: Sendable, Equatable {
         }
     }
 
-    /// The names that an entry may have below `needs`.
-    package static let members: Set<String> = [
-        "chains", "controlPlaneLabels", "everyNode", "files", "kubelet", "machineNetwork", "mounts", "permissions",
-        "ports", "privateDirectories", "serviceAccount", "sysctls", "tokenWebhook", "tolerations", "workload",
-    ]
-
-    /// Whether a text can be one of the ``ports``.
-    ///
-    /// Every firewall admits all of TCP and UDP between machines, except for etcd's ports, which no add-on may have.
-    package static func isPort(_ text: String) -> Bool {
-        let parts = text.split(separator: "/")
-        guard parts.count == 2, let number = Int(parts[1]) else { return false }
-        switch parts[0] {
-        case "ip": return (1...255).contains(number)
-        case "udp": return (1...65535).contains(number)
-        case "tcp": return (1...65535).contains(number) && !EtcdClusterConfig.portRange.contains(number)
-        default: return false
-        }
-    }
-
     private let needs: CloudSettings
 
     package init(_ document: JSONValue?) { needs = CloudSettings(document?.object ?? [:]) }

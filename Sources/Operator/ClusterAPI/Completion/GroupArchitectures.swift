@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import Core
 
 extension InstanceGroup {
     /// The annotation with the architectures of the group's machines, comma-separated, for where they cannot be found out.

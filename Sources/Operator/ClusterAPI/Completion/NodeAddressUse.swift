@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import Core
 import NodeAPI
 
 /// `spec.nodeLoadBalancer`, by which LoadBalancers get the addresses of the nodes themselves.

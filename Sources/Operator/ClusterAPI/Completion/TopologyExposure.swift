@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import Core
 
 /// kops no longer reads `topology.masters` and `topology.nodes`: a group's subnets say whether it is private.
 enum TopologyExposure {

@@ -44,7 +44,7 @@ package struct AddonSurvey: Sendable {
             try await self.init(of: generation, in: world.kubeAPI(of: cluster, in: repository))
         } catch {
             try await self.init(of: generation, in: nil)
-            failure = CommandFailure.lines(of: error).joined(separator: "; ")
+            failure = CommandFailure.reason(of: error)
         }
     }
 
@@ -68,8 +68,7 @@ package struct AddonSurvey: Sendable {
             } else if let api {
                 let addon = try Addon(key: key, json: await generation.object(named: AddonIndex.objectName(of: key)))
                 let problems = try await Self.problems(of: addon, in: api)
-                // An earlier release of protokube keeps no inventory.
-                let isApplied = record?.digest == addon.digest || inventory.addons.isEmpty
+                let isApplied = record?.digest == addon.digest
                 row.state =
                     record?.failure != nil ? .failed : !isApplied ? .pending : problems.isEmpty ? .healthy : .unhealthy
                 row.details = (record?.failure.map { [$0] } ?? (isApplied ? problems : [])) + (record?.yielded ?? [])

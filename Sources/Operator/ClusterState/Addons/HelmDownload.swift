@@ -42,7 +42,7 @@ struct HelmDownload: Sendable {
         do {
             try await unpack(bytes, to: program, in: folder)
         } catch let error where !(error is CancellationError) {
-            let cause = CommandFailure.lines(of: error).joined(separator: "; ")
+            let cause = CommandFailure.reason(of: error)
             throw Failure(
                 .permanent,
                 code: "helm-missing",

@@ -3,7 +3,6 @@ import Assets
 package import ClusterAPI
 package import Core
 import Foundation
-import HTTP
 import NodeBuilders
 import StateStore
 

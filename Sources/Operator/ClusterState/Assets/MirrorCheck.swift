@@ -2,7 +2,6 @@
 import Assets
 import ClusterAPI
 import Core
-import HTTP
 
 /// Has the digests that a mirror gives confirmed by whoever makes the files; see <doc:0006-mirrors-need-a-witness>.
 struct MirrorCheck {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import Clouds
 package import ClusterAPI
-import Core
 import StateStore
 
 /// Resolves a cluster whose stored specs have fields that this release refuses, or have lost a group.

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 package import ClusterAPI
-import Core
 import StateStore
 
 extension ClusterRepository {

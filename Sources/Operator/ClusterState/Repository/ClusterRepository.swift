@@ -207,7 +207,7 @@ package struct ClusterRepository: Sendable {
             }
             return nil
         } catch {
-            return "\(StoreMarker.name): \(CommandFailure.lines(of: error).joined(separator: "; "))"
+            return "\(StoreMarker.name): \(CommandFailure.reason(of: error))"
         }
     }
 

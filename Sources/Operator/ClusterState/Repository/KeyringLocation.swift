@@ -250,7 +250,7 @@ package struct KeyringLocation: Sendable {
         do {
             return (former ?? []) + (try await share(keyring, at: path, in: shared))
         } catch let error where !(error is CancellationError) {
-            let reason = CommandFailure.lines(of: error).joined(separator: "; ")
+            let reason = CommandFailure.reason(of: error)
             try own?.set(awaitsSharing: !shared.isHelper)
             let later = shared.isHelper ? "" : "; the next update that may do so moves it there"
             await shared.warn("the keyring is only in a file, because it cannot be shared: \(reason)\(later)")

@@ -71,7 +71,7 @@ package struct SharedKeyring {
     }
 
     static func refusal(_ error: any Error) -> String {
-        "the shared keyring cannot be read: \(CommandFailure.lines(of: error).joined(separator: "; "))"
+        "the shared keyring cannot be read: \(CommandFailure.reason(of: error))"
     }
 
     /// Writes a keyring in place of the one that was read, and returns it as copies have to be; `nil` after a lost race.
@@ -113,7 +113,7 @@ package struct SharedKeyring {
             try await remove(entry)
             return "\(start) is kept in \(try await former.place()); to read it: \(try await former.readCommand())"
         } catch {
-            return "\(start) stays in \(await place()): \(CommandFailure.lines(of: error).joined(separator: "; "))"
+            return "\(start) stays in \(await place()): \(CommandFailure.reason(of: error))"
         }
     }
 

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
-import Core
 package import FoundationEssentials
 import NodeBuilders
 

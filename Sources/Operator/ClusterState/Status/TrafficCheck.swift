@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import Core
 import KubeAPI
 
 /// The result of one check of `validate cluster --deep`.
@@ -38,7 +37,7 @@ package struct TrafficCheck: Sendable, Equatable {
     }
 
     package static func reason(for error: any Error) -> String {
-        let text = CommandFailure.lines(of: error).joined(separator: "; ")
+        let text = CommandFailure.reason(of: error)
         guard isRefusal(error) else { return text }
         if (error as? KubeError)?.code == 401 {
             return text + "; the credentials are wrong or have expired, so renew them"

@@ -40,4 +40,7 @@ package struct CommandFailure: Error, CustomStringConvertible {
         default: ["\(error)".split(separator: "\n").joined(separator: " ")]
         }
     }
+
+    /// The same in one line.
+    package static func reason(of error: any Error) -> String { lines(of: error).joined(separator: "; ") }
 }

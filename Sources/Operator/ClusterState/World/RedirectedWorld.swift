@@ -3,7 +3,6 @@ package import Clouds
 package import ClusterAPI
 package import Foundation
 package import HTTP
-import KubeAPI
 package import StateStore
 
 /// A world in which API servers are reached by the operator's own way, such as a tunnel.

@@ -77,7 +77,7 @@ package struct DeletionLoss {
                 copies.found += found.map { "\($0.count) in \(place); \($0.newest)" }
                 if found.isEmpty { copies.doubts.append("No copy of a backup was found in the second store \(place)") }
             } catch let error where !(error is CancellationError) {
-                let reason = CommandFailure.lines(of: error).joined(separator: "; ")
+                let reason = CommandFailure.reason(of: error)
                 copies.doubts.append(
                     "The second store \(place) cannot be read, so it may have no copy of a backup: \(reason)"
                 )

@@ -51,7 +51,7 @@ package struct RecoveryCopy {
         } catch {
             return
                 "the copy of the specs and keys for a recovery is outdated, until the next update with --yes writes it: "
-                + CommandFailure.lines(of: error).joined(separator: "; ")
+                + CommandFailure.reason(of: error)
         }
     }
 

@@ -98,7 +98,7 @@ package struct CarrierSurvey {
                     carrier: "dns",
                     name: zone.names.zone,
                     addresses: [],
-                    problem: "cannot be read: \(CommandFailure.lines(of: error).joined(separator: "; "))"
+                    problem: "cannot be read: \(CommandFailure.reason(of: error))"
                 )
             ]
         }

@@ -89,7 +89,7 @@ package struct ClusterZone: Sendable {
             try await records().converge(to: [:])
             return nil
         } catch {
-            let reason = CommandFailure.lines(of: error).joined(separator: "; ")
+            let reason = CommandFailure.reason(of: error)
             return
                 "warning: the records of \(cluster) remain in the zone \(names.zone), where kopslite-names.\(cluster) lists them: \(reason)"
         }

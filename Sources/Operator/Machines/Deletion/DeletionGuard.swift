@@ -155,7 +155,7 @@ package struct DeletionGuard: Sendable {
             ?? (error is FetchError || (error as? Failure).map { $0.kind != .permanent } == true)
     }
 
-    private static func cause(_ error: any Error) -> String { CommandFailure.lines(of: error).joined(separator: "; ") }
+    private static func cause(_ error: any Error) -> String { CommandFailure.reason(of: error) }
 
     // MARK: Judging
 

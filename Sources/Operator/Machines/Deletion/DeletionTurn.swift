@@ -35,7 +35,7 @@ package enum DeletionTurn {
                 answered = elapsed()
                 (reason, mayWait) = ("\(obstacle)", obstacle.isBrief && answered < timeout)
             } catch let error where !(error is CancellationError) {
-                let cause = CommandFailure.lines(of: error).joined(separator: "; ")
+                let cause = CommandFailure.reason(of: error)
                 reason = "the API does not say whether the other machines can spare it: \(cause)"
                 mayWait = elapsed() - answered < patience
             }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterState
 import Eviction
-import FoundationEssentials
 import NodeAPI
 
 /// Empties the nodes of machines that are to be deleted outside of a rolling update.
@@ -50,7 +49,7 @@ struct DrainWait {
                 drain = nil
                 // Once a pod has been seen, it has to leave.
                 if said.isEmpty, elapsed() >= Self.patience {
-                    let reason = CommandFailure.lines(of: error).joined(separator: "; ")
+                    let reason = CommandFailure.reason(of: error)
                     return .unanswered("\(names) cannot be drained, because the API server does not answer: \(reason)")
                 }
             }

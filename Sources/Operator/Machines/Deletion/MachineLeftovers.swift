@@ -48,7 +48,7 @@ package struct MachineLeftovers: Sendable {
             } catch let error as CancellationError {
                 throw error
             } catch {
-                reason = CommandFailure.lines(of: error).joined(separator: "; ")
+                reason = CommandFailure.reason(of: error)
             }
         }
         return left.map { machine in

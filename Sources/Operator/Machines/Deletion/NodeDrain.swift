@@ -120,7 +120,7 @@ extension World {
 extension NodeDrain {
     /// What to tell an operator if a drain could not be taken back.
     package static func stillCordoned(_ machine: String, after error: any Error) -> String {
-        let reason = CommandFailure.lines(of: error).joined(separator: "; ")
+        let reason = CommandFailure.reason(of: error)
         return
             "warning: \(machine) is still cordoned, and out of load balancers: \(reason); run kubectl uncordon \(machine)"
     }

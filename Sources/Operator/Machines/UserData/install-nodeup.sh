@@ -1,1 +1,1 @@
-../../../../../cloud-init/install-nodeup.sh
+../../../../cloud-init/install-nodeup.sh

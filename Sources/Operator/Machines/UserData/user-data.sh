@@ -1,1 +1,1 @@
-../../../../../cloud-init/user-data.sh
+../../../../cloud-init/user-data.sh

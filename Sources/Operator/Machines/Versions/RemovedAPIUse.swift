@@ -51,7 +51,7 @@ package struct RemovedAPIUse {
         for (server, result) in counts.sorted(by: { $0.key < $1.key }) {
             switch result {
             case .failure(let failure):
-                let reason = CommandFailure.lines(of: failure).joined(separator: "; ")
+                let reason = CommandFailure.reason(of: failure)
                 warnings.append(
                     "it is not known whether \(server) has served APIs that Kubernetes 1.\(minor) removes: \(reason)"
                 )

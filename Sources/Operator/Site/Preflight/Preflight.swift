@@ -218,7 +218,7 @@ package struct Preflight {
         case let error as KeyringError: Reason(code: error.code, message: error.description, hint: error.hint)
         case let error as FetchError: Reason(code: error.code, message: error.message, hint: error.hint ?? "")
         case let error as Failure: Reason(code: error.code, message: error.chain, hint: error.hint ?? "")
-        default: Reason(code: "unexpected", message: CommandFailure.lines(of: error).joined(separator: "; "), hint: "")
+        default: Reason(code: "unexpected", message: CommandFailure.reason(of: error), hint: "")
         }
     }
 

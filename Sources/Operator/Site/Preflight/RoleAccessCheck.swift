@@ -2,7 +2,6 @@
 import ClusterAPI
 import ClusterState
 import Core
-import FoundationEssentials
 import StateStore
 
 /// Performs one machine's accesses to the store.

@@ -113,7 +113,7 @@ package struct StoreMove {
                 try await RootShell(host.login, in: world).run(["sh", "-s"], input: Array(script(for: host).utf8))
                 progress("pointed \(host.name) at \(url)")
             } catch let error where !(error is CancellationError) {
-                reasons[host.name] = CommandFailure.lines(of: error).joined(separator: "; ")
+                reasons[host.name] = CommandFailure.reason(of: error)
             }
         }
         if let warning = await RecoveryCopy(of: name, in: target).renew(now: world.now) {

@@ -56,7 +56,7 @@ struct DumpFiles: Sendable {
         do {
             try await body(&self)
         } catch {
-            omissions.append("\(what): \(CommandFailure.lines(of: error).joined(separator: "; "))")
+            omissions.append("\(what): \(CommandFailure.reason(of: error))")
         }
     }
 

@@ -4,7 +4,6 @@ package import ClusterAPI
 package import ClusterState
 import Core
 import Foundation
-import HTTP
 import StateStore
 import SystemPackage
 

@@ -4,7 +4,6 @@ import ClusterAPI
 import ClusterState
 import Etcd
 import EtcdRecords
-import FoundationEssentials
 import StateStore
 
 /// Control planes that lose their machines, while their members stay in etcd and their data on its volumes.

@@ -39,7 +39,7 @@ extension EtcdTools {
         } else {
             do { folder = try await Self.download(release, of: cluster, to: directory, world) } catch {
                 throw CommandFailure(
-                    "etcd \(release) cannot be downloaded to this host (\(CommandFailure.lines(of: error).joined(separator: "; ")))",
+                    "etcd \(release) cannot be downloaded to this host (\(CommandFailure.reason(of: error)))",
                     remedy: "a directory with its programs can be passed as --etcd-binaries"
                 )
             }

@@ -51,7 +51,7 @@ struct PatchSelection {
             let isThere = try await new.hasFiles(beyond: old)
             return isThere ? nil : "the file repository lacks its files; add that release to it"
         } catch let failure as Failure {
-            return CommandFailure.lines(of: failure).joined(separator: "; ")
+            return CommandFailure.reason(of: failure)
         }
     }
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterState
 import Core
-import FoundationEssentials
 import KubeAPI
 
 /// A pod that runs `probe.sh`.

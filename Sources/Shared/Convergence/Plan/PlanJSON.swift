@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 package import Core
-import FoundationEssentials
 
 /// The JSON form of ``Plan/json``.
 struct PlanJSON: Encodable {

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import FoundationEssentials
 
 extension TaskGraph.Runner {
     /// Looks at tasks without changing anything, several at a time.

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
-import FoundationEssentials
 
 extension TaskGraph {
     /// Runs single tasks, and batches of tasks whose steps can be combined.

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
-import FoundationEssentials
 import StateStore
 
 /// Signs requests to other services of AWS, with the credentials that S3 would use.

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import FoundationEssentials
 import StateStore
 
 /// The credentials of this process, from the first provider that has any; cached until shortly before they expire.

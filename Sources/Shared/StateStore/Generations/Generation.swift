@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
-import FoundationEssentials
 import NodeAPI
 
 /// A generation with a verified manifest; its objects are verified when they are read.

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import Crypto
-import FoundationEssentials
 
 /// The succession of reader keys; see <doc:0021-rotating-reader-keys>.
 extension Keyring {

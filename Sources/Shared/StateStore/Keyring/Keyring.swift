@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
-import Crypto
 public import FoundationEssentials
 public import NodeAPI
 

@@ -3,7 +3,6 @@ import AWSMachine
 import CloudObjects
 import Clouds
 import ClusterAPI
-import Convergence
 import Core
 
 /// What goes when a cluster is deleted, and what stays although it has the cluster's tags.

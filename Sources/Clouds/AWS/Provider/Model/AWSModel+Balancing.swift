@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import CloudObjects
 import ClusterAPI
-import Core
 
 extension AWSModel {
     /// A balanced service as the spec declares it.

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import AWSMachine
 import ClusterAPI
-import Core
 
 extension AWSModel {
     private typealias Rule = Ingress.Rule

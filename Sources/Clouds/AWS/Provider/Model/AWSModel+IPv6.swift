@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
-import Core
 
 extension AWSModel {
     var hasIPv6: Bool { spec.subnets.contains { $0.ipv6CIDR != nil } }

@@ -3,7 +3,6 @@ import AWSMachine
 import CloudObjects
 import Clouds
 import ClusterAPI
-import Core
 import StateStore
 
 /// Turns a cluster into its objects on AWS, whichever target then creates them.

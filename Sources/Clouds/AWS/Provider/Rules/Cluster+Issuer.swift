@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
-import Core
 
 extension Cluster {
     fileprivate var discoverySettings: CloudSettings? { spec.cloudSettings.part("serviceAccountIssuerDiscovery") }

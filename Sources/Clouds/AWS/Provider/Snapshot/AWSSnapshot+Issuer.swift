@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import CloudObjects
 import ClusterAPI
-import Core
 
 extension AWSSnapshot {
     /// Costs no call unless the cluster publishes its keys, or has until now.

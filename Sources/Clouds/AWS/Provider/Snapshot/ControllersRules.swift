@@ -2,7 +2,6 @@
 import AWSMachine
 import CloudObjects
 import ClusterAPI
-import Core
 
 /// The incoming rules that Kubernetes' controllers have added to the cluster's own security groups.
 ///

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import AWSMachine
-import CloudObjects
 import Clouds
 import ClusterAPI
 import Core

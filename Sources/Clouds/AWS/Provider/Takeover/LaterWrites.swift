@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import AWSMachine
 import CloudClients
-import CloudObjects
 import Clouds
 import ClusterAPI
 import Core

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import CloudObjects
-import Core
 import GCEMachine
 
 /// A rule that lets traffic reach machines with some tags.

@@ -3,7 +3,6 @@ import CloudClients
 import CloudObjects
 import Clouds
 import ClusterAPI
-import Core
 
 /// The cluster's network, whose description also names its state store.
 enum Network: OpenStackKind {

@@ -3,7 +3,6 @@ import CloudClients
 import CloudObjects
 import Clouds
 import ClusterAPI
-import Core
 
 /// A machine's place in its subnet, which a control plane keeps when it is replaced.
 enum Port: OpenStackKind {

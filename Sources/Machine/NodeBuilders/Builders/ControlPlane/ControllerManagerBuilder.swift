@@ -1,6 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import Convergence
-import Core
 import NodeAPI
 import NodeTasks
 import PKI

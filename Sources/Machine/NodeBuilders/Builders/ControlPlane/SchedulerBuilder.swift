@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-import Core
 import NodeAPI
 import NodeTasks
-import PKI
 import SystemPackage
 
 /// The scheduler's credentials and static pod.

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import Convergence
 import NodeAPI
 import NodeTasks
 import SystemPackage

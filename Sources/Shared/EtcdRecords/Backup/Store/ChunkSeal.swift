@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import Crypto
-import FoundationEssentials
 import StateStore
 
 /// Encrypts the chunks of one backup, so that none can be altered, left out, reordered or moved to another backup.

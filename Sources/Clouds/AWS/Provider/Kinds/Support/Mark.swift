@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import AWSMachine
 import Core
 
 /// A tag on one of the cluster's resources, which says that something without tags of its own is the cluster's.
