@@ -9,10 +9,14 @@ import Testing
 
 /// `TaskKinds.md` describes what the parser accepts.
 @Suite struct TaskKindsPageTests {
-    private func lines() async throws -> [Substring] {
+    private func lines(of page: String) async throws -> [Substring] {
         let root = FilePath(#filePath).removingLastComponent().removingLastComponent().removingLastComponent()
-        let bytes = try await LiveNode().read(root.pushing("Sources/NodeTasks/Documentation.docc/TaskKinds.md"))
-        return String(decoding: bytes, as: UTF8.self).split(separator: "\n")
+        let bytes = try await LiveNode().read(root.pushing(FilePath(page)))
+        return String(decoding: bytes, as: UTF8.self).split(separator: "\n", omittingEmptySubsequences: false)
+    }
+
+    private func lines() async throws -> [Substring] {
+        try await lines(of: "Sources/NodeTasks/Documentation.docc/TaskKinds.md").filter { !$0.isEmpty }
     }
 
     /// The lines between a kind's heading and the next one.
@@ -52,23 +56,14 @@ import Testing
         for key in try validKeys(of: task) { #expect(section.contains(key), "\(kind): \(key)") }
     }
 
-    @Test func theReferenceListsThemAll() throws {
+    @Test func theGuideListsThemAll() async throws {
         let page = "../../Sources/NodeTasks/Documentation.docc/TaskKinds.md"
         let rows = try Self.unknownKeys.prefix(TasksFile.kindNames.count).map { kind, task in
             "| [`\(kind)`](\(page)#\(kind.lowercased())) | \(try validKeys(of: task).joined(separator: ", ")) |\n"
         }
-        let text = """
-            # Tasks
-
-            <!-- Written by TaskKindsPageTests; UPDATE_GOLDEN=1 make unit rewrites it. -->
-
-            What a list for [`nodeup apply --tasks`](../configure/tasks.md) can declare. Each kind links to its example, values and defaults.
-            Next to its kind, any task may have an `id`, and in `after` the tasks that it waits for.
-
-            | Kind | Attributes |
-            |---|---|
-            \(rows.joined())
-            """
-        try Golden.check(text, "../../../docs/reference/tasks.md")
+        let head = "| Kind | Attributes |\n|---|---|\n"
+        let guide = try await lines(of: "docs/configure/tasks.md").prefix { !$0.hasPrefix("| Kind |") }
+        let text = guide.map { "\($0)\n" }.joined() + head + rows.joined()
+        try Golden.check(text, "../../../docs/configure/tasks.md")
     }
 }

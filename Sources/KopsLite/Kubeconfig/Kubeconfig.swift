@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterState
-import DigitalOceanProvider
 import Foundation
 import PKI
 import Rollout

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
-import DigitalOceanProvider
 import Yams
 
 /// Writes YAML as kops does: keys sorted, lists not indented, and text quoted only if a parser might mistake it for

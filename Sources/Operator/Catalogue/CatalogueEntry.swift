@@ -20,7 +20,7 @@ struct CatalogueEntry: Sendable {
     /// Whether a cluster has to pass through each of its minor releases.
     var needsConsecutiveMinors: Bool { document["consecutiveMinors"] == .bool(true) }
     var versions: [String] { releases.compactMap { $0["version"]?.string } }
-    private var releases: [JSONValue] { document["releases"]?.array ?? [] }
+    var releases: [JSONValue] { document["releases"]?.array ?? [] }
 
     func suits(cloud: String) -> Bool { document["clouds"]?.array?.contains(.string(cloud)) ?? true }
 

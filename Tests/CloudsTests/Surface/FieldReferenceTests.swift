@@ -29,6 +29,9 @@ struct FieldReferenceTests {
             has no effect here gets a warning. `[]` stands for each element of a list. The default is what holds while a spec leaves the field
             out; `create cluster` writes some fields into a new spec.
 
+            A duration takes Go's units and days, as in `1d12h`, and days are stored as hours. Other values with a time, such as those in
+            `extraArgs` and `extraConfig`, take only Go's units.
+
             """
         let ofCluster = try findings(below: SpecField.named("cluster.spec"))
         let ofGroup = try findings(below: SpecField.named("instancegroup.spec"))
