@@ -146,13 +146,12 @@ let staticEntryPoint =
 /// What tests need to run commands.
 let commands: [Target.Dependency] =
     [
-        "Addons", "Assets", "Catalogue", "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "Specs", "Keys",
-        "Etcd", "Machines", "Rollout", "Validation", "Update", "Site",
-        "ClusterState", "Convergence", "Core", "Discovery", "EtcdManager", "EtcdRecords", "Eviction", "HTTP",
-        "HostFiles",
-        "KopsLite", "KopsTakeover", "KubeAPI", "Monitoring", "NodeAPI", "NodeBuilders", "NodeOS", "NodeTasks", "Nodeup",
-        "ObjectStores", "PKI", "Platform", "Processes", "Protokube", "SpecTasks", "StateStore", "Toolbox",
-        "Turns", argumentParser, subprocess, system,
+        "Addons", "Assets", "Catalogue", "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "ClusterState",
+        "Convergence", "Core", "Discovery", "Etcd", "EtcdManager", "EtcdRecords", "Eviction", "HTTP", "HostFiles",
+        "Keys", "KopsLite", "KopsTakeover", "KubeAPI", "Machines", "Monitoring", "NodeAPI", "NodeBuilders", "NodeOS",
+        "NodeTasks", "Nodeup", "ObjectStores", "PKI", "Platform", "Processes", "Protokube", "Rollout", "Site",
+        "SpecTasks", "Specs", "StateStore", "Toolbox", "Turns", "Update", "Validation", argumentParser, subprocess,
+        system,
     ] + machines + providers
 
 let headerTargets: [Target] = [
@@ -318,7 +317,7 @@ let operatorTargets: [Target] = [
             "Addons", "Catalogue", "Clouds", "ClusterAPI", "ClusterState", "Core", "Etcd", "EtcdRecords", "Eviction",
             "HTTP", "Keys", "KubeAPI", "Machines", "NodeAPI", "PKI", "StateStore",
         ],
-        resources: ["Traffic/probe.sh"].map { .embedInCode($0) }
+        resources: [.embedInCode("Traffic/probe.sh")]
     ),
     library(
         "Operator/Update",
@@ -333,7 +332,7 @@ let operatorTargets: [Target] = [
         "Operator/Site",
         [
             "CLinux", "Clouds", "ClusterAPI", "ClusterState", "Core", "Etcd", "EtcdRecords", "HTTP", "Keys", "Machines",
-            "NodeAPI", "NodeProtocols", "ObjectStores", "PKI", "Rollout", "Specs", "StateStore", "Update", system,
+            "NodeProtocols", "ObjectStores", "PKI", "Rollout", "Specs", "StateStore", "Update", system,
         ],
         resources: [
             "Enroll/join.sh", "Enroll/cloud-config.yaml", "Enroll/meta-data.yaml", "Serving/nginx.conf",
@@ -353,7 +352,7 @@ let operatorTargets: [Target] = [
         "Operator/Toolbox",
         [
             "Addons", "Assets", "Catalogue", "CloudClients", "CloudObjects", "Clouds", "ClusterAPI", "ClusterState",
-            "Convergence", "Core", "EtcdRecords", "HTTP", "Monitoring", "NodeBuilders", "ObjectStores", "Processes",
+            "Convergence", "Core", "EtcdRecords", "Monitoring", "NodeBuilders", "ObjectStores", "Processes",
             "StateStore", "Update", "Validation", system,
         ],
         resources: [.embedInCode("Alerts/alerts.yaml"), .embedInCode("Template/functions.tpl")]
@@ -361,9 +360,9 @@ let operatorTargets: [Target] = [
     program(
         "KopsLite",
         [
-            "CCommit", "CloudObjects", "Clouds", "ClusterAPI", "Specs", "Keys", "Etcd", "Machines", "Rollout",
-            "Validation", "Update", "Site", "ClusterState", "Core",
-            "EtcdRecords", "KopsTakeover", "KubeAPI", "NodeAPI", "ObjectStores", "PKI", "StateStore", "Toolbox",
+            "CCommit", "CloudObjects", "Clouds", "ClusterAPI", "ClusterState", "Core", "Etcd", "EtcdRecords", "Keys",
+            "KopsTakeover", "KubeAPI", "Machines", "NodeAPI", "ObjectStores", "PKI", "Rollout", "Site", "Specs",
+            "StateStore", "Toolbox", "Update", "Validation",
             argumentParser, subprocess, system, yams,
         ] + providers,
         resources: ["bash", "fish", "zsh"].map { .embedInCode("Completion/kopslite.\($0)") }

@@ -65,7 +65,6 @@ package struct DesiredMachine: Sendable, Equatable {
     package var userData: String
     /// Files readable by root only, which the cloud delivers outside of user-data.
     package var confidential: [ConfidentialFile]
-    /// Labels of the machine in the cloud.
     package var labels: [String: String]
     /// The operating system; `nil` for the cloud's default.
     package var image: String?

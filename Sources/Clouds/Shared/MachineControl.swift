@@ -14,7 +14,6 @@ package protocol MachineControl: MachineDeleting {
     func start(machine: String, of clusterName: String) async throws
     /// Runs a program in a machine, without a shell.
     func execute(_ arguments: [String], in machine: String, of clusterName: String) async throws -> Execution
-    /// The console log of a machine.
     func console(of machine: String, of clusterName: String) async throws -> [UInt8]
 }
 

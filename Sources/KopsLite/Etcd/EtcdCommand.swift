@@ -3,7 +3,6 @@ import ArgumentParser
 import ClusterAPI
 import ClusterState
 import Etcd
-import StateStore
 
 struct EtcdCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

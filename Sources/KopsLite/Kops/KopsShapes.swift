@@ -2,7 +2,6 @@
 import Clouds
 import ClusterAPI
 import Core
-import NodeAPI
 import Update
 
 /// Documents as kops prints them.

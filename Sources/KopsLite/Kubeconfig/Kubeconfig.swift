@@ -2,7 +2,6 @@
 import ClusterState
 import Foundation
 import PKI
-import Rollout
 import Yams
 
 /// A kubeconfig, in which only single fields are changed.

@@ -4,7 +4,6 @@ import ClusterAPI
 import ClusterState
 import Core
 import Foundation
-import NodeAPI
 import Site
 import StateStore
 import Update

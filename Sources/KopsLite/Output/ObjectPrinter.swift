@@ -2,7 +2,6 @@
 import ClusterAPI
 import ClusterState
 import Core
-import StateStore
 
 /// Prints clusters and instance groups.
 struct ObjectPrinter {

@@ -3,7 +3,6 @@ import CloudObjects
 import Clouds
 import ClusterAPI
 import ClusterState
-import Machines
 import Rollout
 import Update
 

@@ -3,7 +3,6 @@ import ArgumentParser
 import Clouds
 import ClusterAPI
 import ClusterState
-import Machines
 import Rollout
 
 struct GetInstances: ContextCommand {

@@ -8,7 +8,6 @@ package struct NodeRequirements: Sendable {
     package static let kubelet = KubeletBuilder.service
 
     package let inputs: NodeInputs
-    /// The unit of the container runtime.
     package let runtime: String
     /// The services and mounts that have to be active, beginning with the runtime and kubelet.
     package let units: [String]

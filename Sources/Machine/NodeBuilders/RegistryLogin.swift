@@ -7,7 +7,6 @@ import SystemPackage
 
 /// The operators' credentials for registries, in the format of docker's `config.json`.
 package struct RegistryLogin: Sendable {
-    /// The name of the secret.
     package static let secret = "dockerconfig"
 
     let bytes: [UInt8]

@@ -108,7 +108,6 @@ struct CatalogueEntry: Sendable {
         )
     }
 
-    /// The files of a release.
     func files(of release: JSONValue) -> [AddonFile] {
         let source = (release["source"] ?? document["source"])?.string ?? ""
         let version = release["version"]?.string ?? ""

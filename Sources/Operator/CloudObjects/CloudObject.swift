@@ -41,7 +41,6 @@ package protocol CloudObject<Reader, Writer>: Sendable {
     func find(in cloud: Reader) async throws -> Self?
     /// Sets the changed attributes, creating the object if necessary; must be repeatable after a crash.
     func write(_ changed: Set<String>, over found: Self?, in cloud: Writer) async throws
-    /// Deletes this found object.
     func delete(in cloud: Writer) async throws
 }
 

@@ -18,7 +18,6 @@ package struct PlanEntry: Sendable, Equatable, Comparable, CustomStringConvertib
     /// The changes as a dry run shows them.
     package var changes: [Change]
     package var notes: [String]
-    /// What the entry costs the machines.
     package internal(set) var cost = MachineCost.nothing
     /// What an operator should know although the change can be made; unlike notes, it is also shown with `--yes`.
     package var warnings: [String] = []

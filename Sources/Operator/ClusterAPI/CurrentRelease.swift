@@ -64,7 +64,6 @@ package enum CurrentRelease: CaseIterable, Sendable {
 }
 
 extension Cluster {
-    /// The annotation with the release of the CNI plugins.
     package static let cniPluginsAnnotation = "kopslite.io/cni-plugins"
 
     /// The release that the annotation names, without a `v`.

@@ -13,7 +13,6 @@ package struct MemberRemoval: Sendable, Equatable {
 
 /// Checks whether members can leave etcd before anything is changed.
 package struct MemberRemovalPlan {
-    /// A declared member.
     package struct Declared: Sendable {
         var name: String
         var group: String

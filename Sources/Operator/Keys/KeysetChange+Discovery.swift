@@ -3,7 +3,6 @@ import Clouds
 import ClusterAPI
 package import ClusterState
 import PKI
-import StateStore
 
 extension KeysetChange {
     /// Refuses to promote a service account keypair that the discovery store lacks, as after an update that has failed,

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import ClusterState
-import NodeAPI
 package import StateStore
 
 /// The rotation of reader keys. Only new machines get a role's new key: nothing that the old one opens may carry it.
@@ -37,9 +36,19 @@ extension KeysetChange {
             for key in keyring.keys(of: .controlPlane).dropLast() { future.retire(key) }
             let controlPlanes = cluster.machines.filter { $0.role == .controlPlane }.map(\.name)
             let holders = try await repository.machines(of: cluster, unknownTo: future).filter(controlPlanes.contains)
-            try MachineReplacement(of: holders, in: cluster.name)?.refuse("may not have key \(pending)")
+            try requireReplacement(of: holders, which: "may not have key \(pending)")
             keyring.pending = nil
         }
+    }
+
+    /// Throws if there are machines that only a replacement gives new keys.
+    private func requireReplacement(of machines: [String], which problem: String) throws {
+        guard let first = machines.first else { return }
+        throw CommandFailure(
+            "these machines \(problem): \(machines.joined(separator: ", "))",
+            remedy: "replace them one at a time: kopslite delete instance \(first) --name \(cluster.name);"
+                + " kopslite update cluster \(cluster.name) --yes; on bare metal, run nodeup reset and enroll each again"
+        )
     }
 
     /// Revokes a key; a role's takes the machine keys with it that were issued with it or by it.
@@ -50,7 +59,7 @@ extension KeysetChange {
             keyring.retire(key)
             if reader == .controlPlane || reader == .node && !isForced {
                 let holders = try await repository.machines(of: cluster, unknownTo: keyring)
-                try MachineReplacement(of: holders, in: cluster.name)?.refuse("may still have key \(id)")
+                try requireReplacement(of: holders, which: "may still have key \(id)")
             }
             try await ReaderKeyRetirement(in: repository).reseal(for: reader, to: keyring)
             try await ReaderKeyRetirement(in: repository).replaceCodes(of: key, by: keyring)

@@ -2,7 +2,6 @@
 import ClusterState
 import Foundation
 package import PKI
-import StateStore
 
 /// One step in rotating a keyset: create, promote, distrust; every machine applies it before the next.
 ///
@@ -15,7 +14,6 @@ package enum KeysetStep {
     case promote(String?)
     /// Trusts a distrusted keypair again.
     case trust(String)
-    /// Distrusts a keypair.
     case distrust(String)
 
     /// The keyset after the step.

@@ -5,7 +5,6 @@ import Core
 import FoundationEssentials
 import NodeBuilders
 import PKI
-import StateStore
 
 /// A cluster as kops has stored it.
 ///

@@ -3,7 +3,6 @@ import Clouds
 import ClusterAPI
 import ClusterState
 import Core
-import Foundation
 
 /// Our control planes, which boot while those of kops still serve.
 ///

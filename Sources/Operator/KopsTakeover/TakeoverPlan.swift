@@ -35,13 +35,6 @@ package struct TakeoverPlan {
     var keptOfAddons: [String] = []
     package internal(set) var warnings: [String] = []
 
-    init(cluster: String, source: String, target: String, document: JSONValue) {
-        self.cluster = cluster
-        self.source = source
-        self.target = target
-        self.document = document
-    }
-
     private var specs: [JSONValue] { [document] + otherSpecs }
 
     private var controlPlanes: [String] { machines.filter { $0.role == .controlPlane }.map(\.name).sorted() }

@@ -87,7 +87,6 @@ extension KubernetesAPI {
         try await get("/api/v1/namespaces/kube-system")["metadata"]?["uid"]?.string
     }
 
-    /// The Nodes by name.
     func nodesByName() async throws -> [String: JSONValue] {
         Dictionary((try await get("/api/v1/nodes")["items"]?.array ?? []).map { ($0.objectName, $0) }) { first, _ in
             first

@@ -6,7 +6,6 @@ package import Machines
 
 /// What a rolling update will do to each instance group.
 package struct RolloutPlan: Sendable {
-    /// A machine that exists.
     package struct Machine: Sendable, Equatable {
         /// The name, which is also that of its Node.
         package let name: String

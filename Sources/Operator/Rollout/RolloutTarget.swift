@@ -5,7 +5,6 @@ import ClusterState
 import Core
 import Foundation
 import Machines
-import StateStore
 
 /// What a rolling update brings machines to.
 package struct RolloutTarget: Sendable {

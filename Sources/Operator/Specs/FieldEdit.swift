@@ -35,7 +35,6 @@ package struct FieldEdit: Sendable {
         try self.init(String(assignment[..<sign]), text: String(assignment[sign...].dropFirst()))
     }
 
-    /// Parses a path.
     package init(unsetting path: String) throws { try self.init(path, text: nil) }
 
     private init(_ path: String, text: String?) throws {

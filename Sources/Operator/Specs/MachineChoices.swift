@@ -7,7 +7,6 @@ package struct MachineChoices {
     package var images: [InstanceRole: String] = [:]
     /// In GiB.
     package var rootVolumeSizes: [InstanceRole: Int] = [:]
-    /// The settings of the cluster.
     package var cluster = CloudSettings()
     /// The settings of each role's groups.
     package var groups: [InstanceRole: CloudSettings] = [:]

@@ -115,12 +115,14 @@ struct FieldReferenceTests {
         let names = Self.components.filter { $0.value == component }.keys.sorted().joined(separator: ", ")
         let own = table.settings.filter { $0.field != nil }.sorted { $0.field ?? "" < $1.field ?? "" }
         let rows = try own.filter(\.takesEffect).map { setting -> String in
-            let kind = [.int: "number", .flags: "list", .document: "object"][setting.kind] ?? "\(setting.kind)"
             let place = setting.flag.map { "--\($0)" } ?? setting.key ?? setting.variable
             let from = setting.minors.lowerBound > 0 ? "from 1.\(setting.minors.lowerBound)" : ""
             let until = setting.minors.upperBound < .max ? "until 1.\(setting.minors.upperBound)" : ""
             let name = setting.field ?? ""
-            let description = try SpecField.named("spec.\(table.section).\(name)").description
+            let field = try SpecField.named("spec.\(table.section).\(name)")
+            let description = field.description
+            let own = [.int: "number", .flags: "list", .document: "object"][setting.kind] ?? "\(setting.kind)"
+            let kind = field.typeName == "duration" ? "duration" : own
             let cells: [String] = [
                 "`\(name)`", kind, description?.sentence ?? "", description?.standard ?? "",
                 place.map { "`\($0)`" } ?? "", from + until,

@@ -128,7 +128,7 @@ enum Samples {
     private static func assets(_ version: String, isControlPlane: Bool) -> [String: Asset] {
         let programs = ["cni-plugins", "kubelet"] + (isControlPlane ? ["etcd", "kubectl", "protokube"] : [])
         let images =
-            ["kube-proxy", "page", "pause"]
+            ["kube-proxy", "page", "pause", "pod-network"]
             + (isControlPlane ? ["kube-apiserver", "kube-controller-manager", "kube-scheduler"] : [])
         var assets: [String: Asset] = [:]
         for (index, name) in (programs + images).sorted().enumerated() {

@@ -40,10 +40,18 @@ struct EarlierSpecTests {
         #expect(try await bench(with: fields).succeed("update cluster --yes").contains("publish generation 2"))
     }
 
+    @Test func daysReachTheProgramAsHours() async throws {
+        let bench = try await bench(with: ["kubeAPIServer": ["eventTTL": "1d12h"]])
+        try await bench.succeed("update cluster --yes")
+        let config = try await bench.repository.generations(of: "demo.example.com").current().controlPlaneNode()
+        #expect(config?.flags["kube-apiserver"]?["event-ttl"].flatMap(GoText.seconds) == 129_600.0)
+        #expect(config?.flags["kube-apiserver"]?["event-ttl"]?.contains("d") == false)
+    }
+
     @Test(
         arguments: [
             ["iam": ["legacy": true]], ["sshAccess": ["192.0.2.0/24", "198.51.100.0/24"]],
-            ["kubeAPIServer": ["eventTTL": "1d"]],
+            ["kubeAPIServer": ["eventTTL": "1w"]],
             ["kubeProxy": ["conntrackMin": 1], "kubelet": ["maxPods": -1]],
         ] as [JSONValue]
     )

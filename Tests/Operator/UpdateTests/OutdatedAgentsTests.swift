@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Clouds
 import Foundation
 import NodeAPI
 import NodeTesting
@@ -85,7 +86,7 @@ struct OutdatedAgentsTests {
     /// The second generation is one of 0.4.0, and 0.5.0 has published the third with those agents from a file repository.
     @Test(arguments: [(2, false), (3, false), (4, true), (5, true)])
     func aRevertBringsBackNoAgentsOlderThanThePredecessors(generation: Int, areBack: Bool) async throws {
-        let bench = try await UpgradeScene("1.34.3").bench
+        var bench = try await UpgradeScene("1.34.3").bench
         func agents() async throws -> [String] {
             try await PastGeneration(bench.repository.generations(of: Self.name).current()).lock.agents.values.map(
                 \.sha256
@@ -95,7 +96,21 @@ struct OutdatedAgentsTests {
             try await publish(agents: digit, byPredecessor: isOfPredecessor, in: bench)
         }
         let predecessors = try await agents()
-        try await bench.succeed(Self.update + " --accept-new-digests")
+        // A worker's word does not close the way back.
+        bench.cloud = TestCloud(machines: [
+            .init(
+                name: "nodes-1",
+                instanceGroup: "nodes",
+                role: .node,
+                zone: "local-a",
+                address: "10.64.0.3",
+                state: "running"
+            )
+        ])
+        try await report(level: 1, of: "nodes-1", in: bench)
+        await bench.refuse(Self.update + " --accept-new-digests", saying: "agents-too-old")
+        try await bench.succeed(Self.update + " --accept-new-digests --urgent")
+        try await report(level: FeatureLevel.current, of: "nodes-1", in: bench)
         let current = try await agents()
         try #require(current != predecessors)
         let revert = await bench.run("revert \(generation) --name \(Self.name) --yes").exited(0)

@@ -18,10 +18,8 @@ package struct AWSAnswer: Sendable {
     /// The text at a path of elements.
     package subscript(_ path: String...) -> String { at(path)?.text ?? "" }
 
-    /// The element at a path.
     package func part(_ path: String...) -> Self { Self(at(path)) }
 
-    /// The members of the list at a path.
     package func list(_ path: String...) -> [Self] { at(path)?.children.map { Self($0) } ?? [] }
 
     /// The tags of a resource, in the spelling of EC2 or in that of the other services.

@@ -33,7 +33,6 @@ package struct AWSClient: Sendable {
 
     private var calls: CloudClient { CloudClient(http: context.http, clock: clock, attempts: attempts) }
 
-    /// The clock for waiting.
     package var clock: any Clock<Duration> { context.clock }
 
     /// Makes a call in the query protocol, and returns its result.

@@ -5,7 +5,6 @@ import CloudClients
 ///
 /// - Source: kops `pkg/model/awsmodel/nodeterminationhandler.go`.
 extension AWSNames {
-    /// The name of the queue in SQS.
     package var terminationQueue: String { Self.shortened(Self.withoutDots(cluster), to: 75) + "-nth" }
 
     /// What the names of the rules in EventBridge start with.

@@ -7,9 +7,7 @@ package import NodeAPI
 ///
 /// - Source: kops `pkg/model/names.go`.
 package struct AWSNames: Sendable {
-    /// The tag with the cluster's name.
     package static let clusterTag = "KubernetesCluster"
-    /// The tag with the instance group's name.
     package static let groupTag = "kops.k8s.io/instancegroup"
     /// The tag that marks the control plane's resources.
     package static let controlPlaneTag = "k8s.io/role/master"

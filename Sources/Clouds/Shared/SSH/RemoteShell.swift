@@ -71,7 +71,6 @@ package struct OpenSSH: RemoteShell {
 }
 
 extension Execution {
-    /// The lines of standard error.
     package var errorLines: [String] {
         String(decoding: standardError, as: UTF8.self).split(whereSeparator: \.isNewline).map(String.init)
     }

@@ -22,10 +22,7 @@ struct UpdateClusterCommand: ContextCommand {
         abstract: "Update a cluster to match its spec; without --yes, only show what would change."
     )
 
-    @Argument(help: "The cluster's name.")
-    var clusterName: String?
-    @OptionGroup var nameOption: NameOption
-    @OptionGroup var state: StateOption
+    @OptionGroup var target: ClusterArguments
     @OptionGroup var api: APIOptions
     @Flag(name: [.short, .long], help: "Apply the changes.")
     var yes = false
@@ -59,8 +56,8 @@ struct UpdateClusterCommand: ContextCommand {
 
     func run(in context: CommandContext) async throws {
         let context = try api.applied(to: context)
-        let repository = try state.repository(in: context)
-        let name = try nameOption.resolve(clusterName, in: context)
+        let repository = try target.repository(in: context)
+        let name = try target.name(in: context)
         // A template creates nothing yet, so kops writes it unasked.
         let yes = yes || context.dialect == .kops && scope.cloudTarget != nil && output == .table && !detailedExitcode
         scope.warn(on: context.console)

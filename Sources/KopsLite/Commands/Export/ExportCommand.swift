@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
 import ClusterState
-import StateStore
 
 struct ExportCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

@@ -3,7 +3,6 @@ import ArgumentParser
 import ClusterAPI
 import ClusterState
 import Core
-import StateStore
 
 struct GetCommand: ParsableCommand {
     static let configuration = CommandConfiguration(

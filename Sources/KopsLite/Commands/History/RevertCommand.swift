@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
-import StateStore
 import Update
 
 struct RevertCommand: PlanningCommand {

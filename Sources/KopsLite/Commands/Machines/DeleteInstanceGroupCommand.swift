@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
 import ClusterState
-import StateStore
 import Update
 
 struct DeleteInstanceGroupCommand: PlanningCommand {

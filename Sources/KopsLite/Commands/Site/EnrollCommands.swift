@@ -5,10 +5,7 @@ import ClusterState
 import Site
 
 struct HostOptions: ParsableArguments {
-    @Argument(help: "The cluster's name.")
-    var clusterName: String?
-    @OptionGroup var nameOption: NameOption
-    @OptionGroup var state: StateOption
+    @OptionGroup var target: ClusterArguments
     @Option(help: "The instance group to join.")
     var instanceGroup: String
     @Option(help: "The machine's IPv4 address in the cluster's network.")
@@ -25,9 +22,9 @@ struct HostOptions: ParsableArguments {
         named name: String? = nil,
         in context: CommandContext
     ) async throws -> Enrollment {
-        let repository = try state.repository(in: context)
+        let repository = try target.repository(in: context)
         let cluster = try await ClusterResolver(in: repository).resolvedToInspect(
-            try nameOption.resolve(clusterName ?? name, in: context)
+            try target.nameOption.resolve(target.clusterName ?? name, in: context)
         )
         var enrollment = try Enrollment(of: login, into: instanceGroup, of: cluster, in: repository, context.world)
         enrollment.machine = machine
@@ -105,7 +102,7 @@ struct ToolboxEnroll: ContextCommand {
     var ignore: [String] = []
 
     func validate() throws {
-        if cluster != nil, options.clusterName != nil { throw ValidationError("name the cluster only once") }
+        if cluster != nil, options.target.clusterName != nil { throw ValidationError("name the cluster only once") }
     }
 
     func run(in context: CommandContext) async throws {

@@ -3,9 +3,9 @@ import ArgumentParser
 import ClusterAPI
 import ClusterState
 import Core
-import Foundation
 import Site
 import StateStore
+import Update
 import Validation
 
 struct InitCommand: ContextCommand {
@@ -112,7 +112,11 @@ struct InitCommand: ContextCommand {
             note: context.console.note
         )
         guard report.isValid else {
-            try report.print(for: cluster, format: .table, to: context.console)
+            try await RevertAdvice(for: name, in: repository, context.world).checked(report).print(
+                for: cluster,
+                format: .table,
+                to: context.console
+            )
             throw CommandFailure("\(name) is not ready", remedy: "run this command again to go on waiting", exitCode: 2)
         }
         for warning in report.warnings {

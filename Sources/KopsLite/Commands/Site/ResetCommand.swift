@@ -2,7 +2,6 @@
 import ArgumentParser
 import ClusterState
 import Site
-import StateStore
 
 struct ResetCommand: ContextCommand {
     static let configuration = CommandConfiguration(

@@ -14,10 +14,7 @@ struct ToolboxMoveStore: ContextCommand {
             """
     )
 
-    @Argument(help: "The cluster's name.")
-    var clusterName: String?
-    @OptionGroup var nameOption: NameOption
-    @OptionGroup var state: StateOption
+    @OptionGroup var cluster: ClusterArguments
     @Option(help: ArgumentHelp("The URL of the new store.", valueName: "url"))
     var to: String
     @Option(
@@ -35,9 +32,9 @@ struct ToolboxMoveStore: ContextCommand {
     }
 
     func run(in context: CommandContext) async throws {
-        let name = try nameOption.resolve(clusterName, in: context)
-        let source = try state.repository(in: context)
-        var destination = state
+        let name = try cluster.name(in: context)
+        let source = try cluster.repository(in: context)
+        var destination = cluster.state
         destination.state = to
         let target = try destination.repository(in: context)
         let move = try StoreMove(of: name, from: source, to: target, context.world)

@@ -36,7 +36,6 @@ struct NodeContext: Sendable {
     var facts: NodeFacts { inputs.facts }
     var isControlPlane: Bool { inputs.config.role == .controlPlane }
     var usesKubeadm: Bool { inputs.config.bootstrapper == .kubeadm }
-    /// The unit of the container runtime.
     var runtimeService: String { config.containerRuntime == .docker ? "docker.service" : "containerd.service" }
     /// The image of the pods' sandboxes.
     var sandboxImage: String { config.sandboxImage(in: release) }

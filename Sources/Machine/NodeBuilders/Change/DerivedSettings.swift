@@ -5,7 +5,6 @@ import StateStore
 
 /// The values that rows of ``Aspect/all`` derive from a configuration's fields.
 extension NodeConfig {
-    /// The minor release of Kubernetes.
     package var minor: Int? { KubernetesVersion(kubernetesVersion)?.minor }
 
     /// The declared part of `config.toml`, which containerd reads only when it starts.

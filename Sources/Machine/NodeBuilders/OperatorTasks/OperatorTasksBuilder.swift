@@ -53,12 +53,10 @@ extension NodeConfig {
         return Set(types.map { $0 == "xfs" ? "xfsprogs" : "e2fsprogs" }).filter { !hasTask(.package($0)) }.sorted()
     }
 
-    /// The IDs of the operator's tasks of a stage.
     func tasks(_ stage: OperatorTask.Stage) -> [TaskID] {
         (tasks ?? []).filter { $0.stage == stage }.map { TaskID($0.name) }
     }
 
-    /// Whether the operator declares a task.
     func hasTask(_ id: TaskID) -> Bool { tasks?.contains { $0.name == id.name } == true }
 
     /// Whether `spec.packages` has a package, in any version.

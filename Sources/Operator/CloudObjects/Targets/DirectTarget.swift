@@ -7,7 +7,6 @@ import Core
 /// The plan is computed from one snapshot, and only an object that was written to is read again. A replacement is a
 /// deletion followed by a creation, and changes every attribute that refers to the replaced object.
 package struct DirectTarget<Reader: Sendable, Writer: Sendable>: Sendable {
-    /// An object of this cloud.
     package typealias Object = any CloudObject<Reader, Writer>
     private typealias Graph = TaskGraph<CloudView<Reader>, (cloud: Writer, view: CloudView<Reader>)>
     private typealias Planned = (task: Graph.Item, change: PlanEntry?)

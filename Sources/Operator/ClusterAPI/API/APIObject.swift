@@ -3,7 +3,6 @@ package import Core
 
 /// A declarable object.
 package enum APIObject: Sendable, Equatable {
-    /// A cluster.
     case cluster(Cluster)
     /// A group of identical machines.
     case instanceGroup(InstanceGroup)

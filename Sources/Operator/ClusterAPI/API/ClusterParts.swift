@@ -78,7 +78,6 @@ package struct KubeDNSSpec: Sendable, Equatable {
     /// The limits of kube-dns' cache.
     package var cacheMaxSize, cacheMaxConcurrent: Int?
     package var replicas: Int?
-    /// The address of its Service.
     package var serverIP: IPv4Address?
     /// The servers that resolve names outside the cluster.
     package var upstreamNameservers: [String] = []

@@ -12,7 +12,6 @@ package struct EgressProxySpec: Sendable, Equatable {
         package init() {}
     }
 
-    /// The proxy for both http and https.
     package var httpProxy: Server?
     /// Domains, addresses and networks that are reached directly besides the cluster's own, separated by commas.
     package var excludes: String?

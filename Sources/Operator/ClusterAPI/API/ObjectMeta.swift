@@ -16,10 +16,8 @@ package struct ObjectMeta: Sendable, Equatable {
     /// The state of the object that a file was made from, and that alone it may replace; it is never stored.
     package var resourceVersion: String?
 
-    /// The label with the name of the object's cluster.
     package static let clusterLabel = "kops.k8s.io/cluster"
 
-    /// Creates metadata with a name and labels.
     package init(name: String = "", labels: [String: String] = [:]) {
         self.name = name
         self.labels = labels

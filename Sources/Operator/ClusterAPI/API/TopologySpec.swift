@@ -39,7 +39,6 @@ package struct TopologySpec: Sendable, Equatable {
         package init() {}
     }
 
-    /// The way to the bastions.
     package struct Bastion: Sendable, Equatable {
         /// The name of their load balancer in ``ClusterSpec/dnsZone``.
         package var bastionPublicName: String?

@@ -12,7 +12,6 @@ package struct UserDataPart: Sendable, Equatable {
 
     package init() {}
 
-    /// The part that starts nodeup.
     package static func nodeup(_ script: String) -> Self {
         var part = Self()
         (part.name, part.type, part.content) = ("nodeup.sh", "text/x-shellscript", script)

@@ -53,7 +53,6 @@ package protocol CloudRules: Sendable {
     var registries: [String] { get }
     /// The load balancers of Services for which a drain has to wait longer.
     var balancerKinds: [BalancerKind] { get }
-    /// The cloud's own time servers.
     var timeServers: [String] { get }
     /// What entries of the catalogue find below `cloud`, given the ID of the account.
     func addonParameters(of cluster: Cluster, account: String) -> [String: JSONValue]

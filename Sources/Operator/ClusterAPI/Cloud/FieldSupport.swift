@@ -16,7 +16,6 @@ package struct FieldSupport: Sendable {
         case ownNetwork
         /// Subnets name a region, and groups their zones.
         case regionalSubnets
-        /// Private subnets.
         case privateTopology
         /// `api.loadBalancer`.
         case loadBalancer

@@ -38,7 +38,6 @@ package struct KnownClouds: Sendable {
         all.first { cloud in ["a", "-a"].contains { cloud.region(ofZone: region + $0) == region } }
     }
 
-    /// The clouds that have a feature.
     package func all(with feature: FieldSupport.Feature) -> [any CloudRules] { all.filter { $0.has(feature) } }
 
     /// Their titles, for a sentence.

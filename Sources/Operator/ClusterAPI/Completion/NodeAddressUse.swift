@@ -13,7 +13,6 @@ package struct NodeLoadBalancerSpec: Sendable, Equatable, SpecObject {
 extension ClusterSpec {
     package static let standardAPIPort = 443
 
-    /// The port of the API servers.
     package var apiPort: Int { statedAPIPort.flatMap(Int.init) ?? Self.standardAPIPort }
 
     /// Whether LoadBalancers get the nodes' addresses; MetalLB takes precedence.

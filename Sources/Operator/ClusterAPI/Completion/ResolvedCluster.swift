@@ -47,7 +47,6 @@ package struct ResolvedCluster: Sendable, Equatable {
     package var sshCredential: SSHCredential?
     private let cloud: ChosenCloud
 
-    /// The rules of the cluster's cloud.
     package var rules: any CloudRules { cloud.rules }
     /// How the cluster's cloud works.
     package var facts: CloudFacts { rules.facts }

@@ -4,7 +4,6 @@ import Catalogue
 package import ClusterAPI
 import Core
 import KubeAPI
-import StateStore
 
 extension Addon {
     /// Throws if one of its Secrets asks for a sealed secret that control planes do not get.

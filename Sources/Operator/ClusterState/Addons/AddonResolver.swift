@@ -3,7 +3,6 @@ import Addons
 package import Catalogue
 package import ClusterAPI
 package import Core
-import HTTP
 import KubeAPI
 import StateStore
 

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import Addons
-import Catalogue
 package import ClusterAPI
 import Core
 import KubeAPI
@@ -68,7 +67,8 @@ package struct AddonSurvey: Sendable {
             } else if let api {
                 let addon = try Addon(key: key, json: await generation.object(named: AddonIndex.objectName(of: key)))
                 let problems = try await Self.problems(of: addon, in: api)
-                let isApplied = record?.digest == addon.digest
+                // There is no inventory until protokube has finished its first pass.
+                let isApplied = record?.digest == addon.digest || inventory.addons.isEmpty
                 row.state =
                     record?.failure != nil ? .failed : !isApplied ? .pending : problems.isEmpty ? .healthy : .unhealthy
                 row.details = (record?.failure.map { [$0] } ?? (isApplied ? problems : [])) + (record?.yielded ?? [])

@@ -6,7 +6,6 @@ import Core
 package import StateStore
 
 extension Catalogue {
-    /// The catalogue of this release.
     package static let standard = Catalogue(parse: YamlDocument.manifest)
 }
 

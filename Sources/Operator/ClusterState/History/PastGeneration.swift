@@ -59,7 +59,6 @@ package struct PastGeneration: Sendable {
         keepsAgents = true
     }
 
-    /// The message of the new generation.
     package var message: String { "revert to generation \(number)" }
 
     package func resolved(_ cluster: String, beside original: ClusterRepository) async throws -> ResolvedCluster {

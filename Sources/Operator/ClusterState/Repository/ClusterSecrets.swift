@@ -147,7 +147,6 @@ package struct ClusterSecrets {
         try await store.write(try Self.encoded(keyset.publicPart), to: layout.keyset(keyset.name), when: .always)
     }
 
-    /// Writes a secret for a reader.
     func write(
         _ value: some Encodable,
         as name: String,

@@ -79,7 +79,6 @@ package struct CurrentConfiguration: Sendable {
         return EtcdClusterConfig.names.filter { names.isEmpty || names.contains($0) }
     }
 
-    /// The declared members of an etcd cluster.
     package func members(of etcdCluster: String) -> [String] {
         nodes.values.lazy.compactMap { $0.controlPlane?.etcd(etcdCluster)?.members }.first ?? []
     }

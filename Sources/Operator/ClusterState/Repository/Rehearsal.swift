@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 package import ClusterAPI
-import Foundation
 package import StateStore
 
 /// Makes stores in memory that stand for a real one, so that a change can be tried before anything is written.

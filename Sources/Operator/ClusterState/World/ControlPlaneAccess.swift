@@ -6,7 +6,6 @@ import Foundation
 import HTTP
 import KubeAPI
 import PKI
-import StateStore
 
 /// Access to a cluster's API server with a new certificate from its CA, at its published address.
 package struct ControlPlaneAccess {

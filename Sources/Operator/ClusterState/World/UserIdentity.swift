@@ -2,7 +2,6 @@
 import ClusterAPI
 package import Foundation
 package import PKI
-import StateStore
 
 /// Who a client certificate says that its holder is; the API server takes its word.
 package struct UserIdentity: Sendable, Equatable {

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-
 package import Clouds
 package import ClusterAPI
 package import Core

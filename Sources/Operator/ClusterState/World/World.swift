@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Assets
 package import Clouds
 package import ClusterAPI
 package import Core
@@ -9,11 +10,9 @@ package import SystemPackage
 
 /// Everything outside the process that operations use; ``LiveWorld`` is the real one.
 package protocol World: Sendable {
-    /// The clock for waiting.
     var clock: any Clock<Duration> { get }
     /// The current time.
     var now: Date { get }
-    /// The environment variables.
     var environment: [String: String] { get }
     /// Who is recorded as the author of generations, as `user@host`.
     var author: String { get }
@@ -45,6 +44,12 @@ package protocol World: Sendable {
 }
 
 extension World {
+    /// The client for digests, channels, manifests and charts, which repeats what has failed.
+    package var downloads: any HTTPClient { PatientClient(http, on: clock) }
+
+    /// Starts a stopwatch; the result returns the elapsed time.
+    package func stopwatch() -> () -> Duration { clock.stopwatch() }
+
     /// Opens the store at a URL with the operator's credentials.
     package func store(at url: String) throws -> any StateStore { try store(at: url, credentialsFile: nil) }
 

@@ -58,7 +58,6 @@ package struct DeletionLoss {
 
         package init() {}
 
-        /// The lines of a preview.
         package var lines: [String] { found.map { "Will not be deleted: \($0)" } + doubts }
     }
 

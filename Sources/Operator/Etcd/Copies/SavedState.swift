@@ -53,7 +53,6 @@ package struct SavedState: Codable, Sendable {
     }
 
     package var name: RecoveryCopyName { RecoveryCopyName(generation: generation, time: time) }
-    /// The objects of the generation.
     package var objects: [String: [UInt8]] { published.mapValues { [UInt8]($0) } }
     package var manifestDigest: String { manifest.sha256 }
 

@@ -2,7 +2,6 @@
 package import ClusterAPI
 package import ClusterState
 import Discovery
-import KubeAPI
 import StateStore
 
 /// What each carrier says about the API servers, beside what the signed records say.

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package import Core
 import KubeAPI
-import StateStore
 
 package enum StorageClasses {
     package static let collection = "/apis/storage.k8s.io/v1/storageclasses"

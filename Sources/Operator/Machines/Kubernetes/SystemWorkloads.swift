@@ -26,7 +26,6 @@ package struct SystemWorkloads: Sendable {
     /// The architecture of each node; it is only read if a built-in workload is for one of them.
     var architectures: [String: String] = [:]
 
-    /// The Deployment of the cluster's DNS.
     package var dns: Name { builtIn.first(where: \.isDNS) ?? Name(kind: "Deployment", name: DNSPlacement.names[0]) }
 
     /// The workloads of the built-in add-ons in a generation; only DNS, which every cluster has, if it cannot be read.

@@ -3,7 +3,6 @@ import Clouds
 package import ClusterAPI
 package import ClusterState
 import Core
-import Foundation
 package import StateStore
 
 /// What every ``Launcher`` makes machines from.

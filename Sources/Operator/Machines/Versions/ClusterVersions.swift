@@ -55,7 +55,6 @@ extension KubernetesVersion {
         self.init(reported: String(image.prefix { $0 != "@" }.split(separator: ":").last ?? ""))
     }
 
-    /// The release of a Node's kubelet.
     package init?(ofKubelet node: JSONValue) {
         self.init(reported: node["status"]?["nodeInfo"]?["kubeletVersion"]?.string ?? "")
     }

@@ -6,11 +6,16 @@ package import NodeAPI
 package struct OutdatedAgents: Sendable {
     /// Sorted.
     package let machines: [String]
+    /// Whether a control plane is among them, whose word counts for more than a worker's.
+    package let includesControlPlane: Bool
     private let cluster: String
 
     /// Only the reports of `existing` machines count, since a report can outlast its machine.
     package init(among existing: some Sequence<String>, of cluster: String, on board: StatusBoard) {
-        machines = Set(board.reports.filter { !$0.isSupported }.map(\.instance)).intersection(existing).sorted()
+        let names = Set(existing)
+        let reports = board.reports.filter { !$0.isSupported && names.contains($0.instance) }
+        machines = Set(reports.map(\.instance)).sorted()
+        includesControlPlane = reports.contains { $0.role == .controlPlane }
         self.cluster = cluster
     }
 
@@ -21,10 +26,12 @@ package struct OutdatedAgents: Sendable {
         return AgentFailure(
             code: "agents-too-old",
             message: "the agents of \(TrafficCheck.listing(machines)) are older than \(release)",
-            hint: "with kopslite \(release), run kopslite update cluster \(cluster) --yes; upgrade a packaged nodeup to"
-                + " \(release) with apt; replace the machines that \(release) names; wait until kopslite validate cluster"
-                + " \(cluster) --wait 10m passes with it, and then use this release; if a report is false, see kopslite"
-                + " delete instance \(first) --name \(cluster)"
+            hint:
+                "if you use a file repository, give it the agents of \(release); with kopslite \(release), run kopslite"
+                + " update cluster \(cluster) --yes, with --accept-new-digests if it asks for that; upgrade a packaged"
+                + " nodeup to \(release) with apt; replace the machines that \(release) names; with that release, wait for"
+                + " kopslite validate cluster \(cluster) --wait 10m, and then use this one; if a report is false, see"
+                + " kopslite delete instance \(first) --name \(cluster)"
         )
     }
 

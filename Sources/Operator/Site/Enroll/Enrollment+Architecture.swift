@@ -5,7 +5,6 @@ import StateStore
 import Update
 
 extension Enrollment {
-    /// Asks the machine for its architecture.
     func machineArchitecture() async throws -> Architecture {
         // A login script may print something first.
         let name = try await run(["uname", "-m"]).split(separator: "\n").last ?? "x86_64"

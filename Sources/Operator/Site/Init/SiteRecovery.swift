@@ -3,7 +3,6 @@ import ClusterAPI
 package import ClusterState
 import Core
 import Foundation
-import NodeAPI
 import StateStore
 package import Update
 

@@ -2,7 +2,6 @@
 import ClusterAPI
 package import ClusterState
 import Etcd
-import StateStore
 
 /// Removes the cluster that `init` has made from its machine; it can be run again after any interruption.
 package struct SiteReset {

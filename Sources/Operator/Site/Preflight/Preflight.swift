@@ -11,7 +11,6 @@ import StateStore
 /// Checks everything a cluster's machines will need before they exist: each role's reads and writes, and every
 /// download.
 package struct Preflight {
-    /// One check and its result.
     package struct Check: Equatable {
         package var subject: String
         /// `nil` if the check passed.

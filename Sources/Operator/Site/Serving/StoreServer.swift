@@ -24,7 +24,6 @@ package struct StoreServer {
         var record: ServerRecord { ServerRecord(url: "https://\(address):\(port)", certificate: identity.certificate) }
     }
 
-    /// The served directory.
     package static let directory = "/var/lib/kopslite-server"
     package static let standardPort = ReservedPorts.store
     private static let list = "store-server"

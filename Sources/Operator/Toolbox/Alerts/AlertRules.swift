@@ -3,7 +3,6 @@ import ClusterAPI
 import ClusterState
 package import Core
 import EtcdRecords
-import Foundation
 import Monitoring
 import Validation
 

@@ -3,7 +3,6 @@ import Assets
 package import ClusterAPI
 package import ClusterState
 import Core
-import Foundation
 import StateStore
 import SystemPackage
 

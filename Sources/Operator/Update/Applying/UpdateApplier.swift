@@ -150,7 +150,7 @@ package struct UpdateApplier: UpdatePart {
         }
         writer.supportedSince = try await AgentHistory.supportedSince(after: plan.standing, beside: plan.outdatedAgents)
         writer.skipsSettingsCheck = options.skipsSettingsCheck
-        if options.skipsSettingsCheck { message += " (without preflight)" }
+        if options.skipsSettingsCheck { message += " (without the settings check)" }
         var place = plan.standing.place
         // The history starts again, instead of ending at a generation that is missing.
         if request.isRecovery { place.manifest = nil }

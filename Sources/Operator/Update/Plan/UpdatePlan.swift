@@ -102,3 +102,10 @@ extension [PlanEntry] {
     /// Whether a new generation is among the changes.
     var publishes: Bool { contains { $0.kind == PlanEntry.generationKind } }
 }
+
+extension FollowProgress {
+    /// The progress as a plan has found it.
+    package init(of cluster: ResolvedCluster, asIn plan: UpdatePlan) async {
+        await self.init(of: cluster, head: plan.standing.place.number, board: plan.board, in: plan.view)
+    }
+}

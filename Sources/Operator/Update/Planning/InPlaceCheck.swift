@@ -2,7 +2,6 @@
 import ClusterAPI
 import ClusterState
 import Core
-import StateStore
 
 /// Refuses changes that existing machines cannot apply, not even in a rolling update, or that etcd's data contradicts.
 struct InPlaceCheck {

@@ -5,7 +5,6 @@ import ClusterState
 import Convergence
 import Core
 import Keys
-import NodeAPI
 import StateStore
 
 /// Plans what an update writes to the store.

@@ -4,7 +4,6 @@ import Catalogue
 package import ClusterAPI
 package import ClusterState
 import NodeProtocols
-import StateStore
 
 /// An image that a cluster's machines pull.
 package struct PulledImage: Codable, Sendable, Hashable {

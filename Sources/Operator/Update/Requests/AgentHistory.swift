@@ -16,12 +16,12 @@ struct AgentHistory {
 
     init(_ generations: [Generation]) { self.generations = generations }
 
-    /// The `supportedSince` of the manifest that replaces a generation.
-    static func supportedSince(after standing: GenerationHealth, beside outdated: OutdatedAgents) async throws -> Int {
+    /// The `supportedSince` of the manifest that replaces a generation; `nil` if control planes have older agents.
+    static func supportedSince(after standing: GenerationHealth, beside outdated: OutdatedAgents) async throws -> Int? {
+        guard !outdated.includesControlPlane else { return nil }
         let next = standing.place.number + 1
         guard let current = standing.generation else { return next }
         if let inherited = current.manifest.supportedSince { return inherited }
-        guard outdated.machines.isEmpty else { return next }
         return try await isOfPredecessor(current) ? current.number : next
     }
 

@@ -118,6 +118,7 @@ import Testing
                 message: "it exits",
                 hint: "run kopslite revert 1 --name \(Self.name) --yes"
             )
+            $0.failure?.revertTo = 1
         }
         let text = await scene.bench.run("validate cluster \(Self.name)").exited(2).text
         #expect(!text.contains("--finish"), "nothing ends the way back while something fails")

@@ -5,7 +5,6 @@ import ClusterAPI
 import Core
 
 extension Cluster {
-    /// The region of a cluster on AWS.
     var awsRegion: String? { AWSProvider().region(of: spec) }
 }
 

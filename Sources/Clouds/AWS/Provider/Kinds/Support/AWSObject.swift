@@ -15,7 +15,6 @@ protocol AWSObject: CloudObject where Reader == AWSAccount, Writer == AWSAccount
     func current(in account: AWSAccount) async throws -> Self?
     /// Creates the object, or sets the changed attributes.
     func put(_ changed: Set<String>, over found: Self?, in account: AWSAccount) async throws
-    /// Deletes this found object.
     func remove(in account: AWSAccount) async throws
 }
 
