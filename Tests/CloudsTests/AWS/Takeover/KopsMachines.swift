@@ -146,6 +146,7 @@ actor KopsMachines {
                     started: now,
                     updated: now
                 )
+                report.featureLevel = FeatureLevel.current
                 if agent == "protokube" { report.isStandingBy = true }
                 if !boots {
                     report.failure = AgentFailure(code: "asset-missing", message: "kubelet cannot be downloaded")
