@@ -35,7 +35,7 @@ struct EtcdBackupsCommand: ContextCommand {
         _ context: CommandContext
     ) async throws -> [String]? {
         let repository = try options.target.state.repository(in: context)
-        let configs = await CurrentConfiguration(of: place.clusterName, in: repository)?.nodes.values
+        let configs = try await CurrentConfiguration(of: place.clusterName, in: repository)?.nodes.values
         guard let url = configs?.lazy.compactMap({ $0.controlPlane?.etcd(place.etcdCluster)?.backupStore }).first else {
             return nil
         }

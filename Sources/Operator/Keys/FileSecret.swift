@@ -76,7 +76,7 @@ package struct FileSecret {
     /// The roles that have the secret; throws if none has, and machines do not use it either.
     package func existingReaders() async throws -> [SecretReader] {
         let readers = try await holders()
-        let isInUse = await CurrentConfiguration(of: cluster, in: repository)?.secrets.contains(secret) ?? false
+        let isInUse = try await CurrentConfiguration(of: cluster, in: repository)?.secrets.contains(secret) ?? false
         guard !readers.isEmpty || isInUse else {
             let others = try await secrets.files(for: .controlPlane) + secrets.files(for: .node)
             throw CommandFailure(

@@ -17,7 +17,7 @@ extension KeysetChange {
             try refuseDuringTakeover()
             return try await secrets.write(Keyset(name: name, primary: pair.id, pairs: [pair]), when: .absent)
         }
-        if !isForced, await CurrentConfiguration(of: cluster.name, in: repository) != nil {
+        if !isForced, try await CurrentConfiguration(of: cluster.name, in: repository) != nil {
             throw CommandFailure(
                 "the machines of \(cluster.name) do not trust the new keypair yet",
                 remedy: "leave out --primary, update the cluster, and then promote it; or pass --force"

@@ -67,7 +67,7 @@ package struct KeysetChange {
             guard case .create(let pair) = step else { throw failure }
             let there = try await secrets.store.read(secrets.layout.secret(name, for: .controlPlane))
             let left = try await usage.publicPart(of: name) ?? Keyset(name: name, primary: pair.id, pairs: [])
-            let inForce = await CurrentConfiguration(of: cluster.name, in: repository)
+            let inForce = try await CurrentConfiguration(of: cluster.name, in: repository)
             let trusted: [String] = inForce?.nodes.values.compactMap { $0.trustedPairs?[name] }.first ?? []
             // Otherwise the result would count as an older copy as well.
             let raised = left.raised(to: secrets.revisions[name], trustedByMachines: trusted)

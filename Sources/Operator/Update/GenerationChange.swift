@@ -80,11 +80,11 @@ struct GenerationChange: UpdatePart {
     }
 
     /// The zone whose records have to be deleted, because the next generation no longer uses it.
-    func abandonedZone() async -> ClusterZone? {
+    func abandonedZone() async throws -> ClusterZone? {
         func names(_ bytes: [UInt8]?) -> PublishedNames? {
             bytes.flatMap { try? JSONDecoder().decode(NodeConfig.self, from: Data($0)) }?.controlPlane?.names
         }
-        guard let old = await ClusterZone(of: cluster.name, in: repository, world) else { return nil }
+        guard let old = try await ClusterZone(of: cluster.name, in: repository, world) else { return nil }
         let group = cluster.groups.first { $0.spec.role.role == .controlPlane }?.metadata.name ?? ""
         let new = names(objects["nodes/\(group).json"])
         return (new?.zone, new?.zoneID) == (old.names.zone, old.names.zoneID) ? nil : old

@@ -202,7 +202,7 @@ package struct StoreAudit {
     private func missing() async throws -> [String] {
         var expected = try Set(KeysetName.controlPlane.map { try layout.keyset($0) } + [layout.endpoints()])
         var remedies: [StoreKey: String] = [:]
-        let current = await CurrentConfiguration(of: cluster.name, in: repository)
+        let current = try await CurrentConfiguration(of: cluster.name, in: repository)
         for config in current?.nodes.map(\.value) ?? [] {
             for secret in config.secrets {
                 let (note, reader) = (DeletedSecret(secret, of: cluster.name, in: store), SecretReader(config.role))

@@ -51,7 +51,7 @@ extension ValidationReport {
                     Problem(kind: "Store", name: cluster.name, message: $0, needsOperator: true)
                 }
                 report.warnings += findings.warnings.map { Problem(kind: "Store", name: cluster.name, message: $0) }
-                report.warnings += await CarrierSurvey.warnings(
+                report.warnings += try await CarrierSurvey.warnings(
                     of: cluster,
                     reports: observation.board.reports,
                     in: repository,

@@ -19,6 +19,7 @@ public import NodeAPI
 /// <cluster>/admission/<instance>.json                                       a new instance's request for keys, then those
 /// <cluster>/status/<instance>/<agent>.json                                  written by that machine only
 /// <cluster>/status/<instance>/drift.json                                    written by that machine only
+/// <cluster>/jobs/lease.json                                                 which job changes the cloud
 /// <cluster>/rollout/progress.json                                           the progress of the last rolling update
 /// <cluster>/rollout/takeover.json                                           the progress of a takeover from kops
 /// <cluster>/discovery/api.json                                              where the API servers answer
@@ -135,6 +136,10 @@ public struct ClusterLayout: Sendable, Equatable {
     public func drift(on instance: String) throws(StoreError) -> StoreKey { try status(of: "drift", on: instance) }
     /// The cloud account in which the cluster was built, which only operators read.
     package func account() throws(StoreError) -> StoreKey { try key("cloud", "account.json") }
+    /// What commands tell each other while they run, which is no part of the cluster.
+    package func jobs() throws(StoreError) -> StoreKey { try key("jobs") }
+    /// The lease of the job that publishes or changes the cloud.
+    package func lease() throws(StoreError) -> StoreKey { try key("jobs", "lease.json") }
     /// The progress of a rolling update, which only operators read.
     public func rollout() throws(StoreError) -> StoreKey { try key("rollout", "progress.json") }
     /// Tells control planes, which may not read ``rollout()``, that a rolling update is unfinished.
@@ -182,5 +187,13 @@ public struct ClusterLayout: Sendable, Equatable {
     /// An object of a backup: `meta.json`, `proof.json`, or a chunk by its number.
     public func backup(_ name: String, _ object: String, of etcdCluster: String) throws(StoreError) -> StoreKey {
         try key("etcd", etcdCluster, "backups", name, object)
+    }
+}
+
+extension StateStore {
+    /// The objects of a cluster, without those of ``ClusterLayout/jobs()``, which never show that it exists.
+    package func contents(of layout: ClusterLayout) async throws -> [StoreKey] {
+        let jobs = try layout.jobs().parts
+        return try await list(layout.root()).filter { !$0.parts.starts(with: jobs) }
     }
 }

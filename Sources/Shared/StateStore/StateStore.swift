@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 
 /// A versioned object store with conditional writes, as every backend offers it.
 public protocol StateStore: Sendable {
@@ -173,4 +174,8 @@ public struct StoreRefusal: Error, Sendable, Equatable {
         self.reason = reason
         self.hint = hint
     }
+}
+
+extension StoreError: PossibleDamage {
+    package var isDamage: Bool { ["store-object-damaged", "object-too-large"].contains(code) }
 }

@@ -55,7 +55,7 @@ struct AWSDNSTests {
                 )
             }
             let zone = try #require(
-                await ClusterZone(of: "demo.example.com", in: ClusterRepository(store: bench.store), bench)
+                try await ClusterZone(of: "demo.example.com", in: ClusterRepository(store: bench.store), bench)
             )
             let records = try await zone.records()
             try await records.converge(to: ["api.demo.example.com": ["192.0.2.1"]])

@@ -49,7 +49,7 @@ struct UpgradeScene {
     }
 
     func published() async throws -> CurrentConfiguration {
-        try #require(await CurrentConfiguration(of: Self.cluster, in: bench.repository))
+        try #require(try await CurrentConfiguration(of: Self.cluster, in: bench.repository))
     }
 
     /// Plans a walk as the command does.

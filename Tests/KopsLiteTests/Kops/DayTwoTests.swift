@@ -19,7 +19,7 @@ import Testing
     @Test func anUpdateCanLeaveGroupsAsTheyWerePublished() async throws {
         try await Bench.atHome { bench, _ in
             func published() async -> [String] {
-                let nodes = await CurrentConfiguration(of: name, in: bench.repository)?.nodes ?? [:]
+                let nodes = try await CurrentConfiguration(of: name, in: bench.repository)?.nodes ?? [:]
                 return nodes.map {
                     "\($0.prefix(5)) \($1.flags["kubelet"]?["max-pods"] ?? "-") \($1.nodeLabels["a"] ?? "-") \($1.secrets)"
                 }.sorted()
@@ -51,12 +51,12 @@ import Testing
             await bench.refuse("update cluster --instance-group node", saying: "there is no instance group node")
             try await bench.output(of: "update cluster --instance-group-roles control-plane --yes")
             #expect(
-                await CurrentConfiguration(of: name, in: bench.repository)?.nodes["nodes"]?.kubernetesVersion
+                try await CurrentConfiguration(of: name, in: bench.repository)?.nodes["nodes"]?.kubernetesVersion
                     == "1.20.2"
             )
             try await bench.output(of: "update cluster --instance-group nodes --yes")
             #expect(
-                await CurrentConfiguration(of: name, in: bench.repository)?.nodes["nodes"]?.kubernetesVersion
+                try await CurrentConfiguration(of: name, in: bench.repository)?.nodes["nodes"]?.kubernetesVersion
                     == "1.20.3"
             )
         }

@@ -39,7 +39,7 @@ import Testing
         try await bench.output(of: line)
         try await bench.output(of: "create keypair service-account --primary --key ca.key")
         try await bench.output(of: "update cluster --yes")
-        let config = await CurrentConfiguration(of: name, in: bench.repository)?.nodes["nodes"]
+        let config = try await CurrentConfiguration(of: name, in: bench.repository)?.nodes["nodes"]
         #expect(config?.certificateAuthorities["kubernetes-ca"] == bench.files["ca.crt"])
         #expect(await bench.run(line).code == 1)
     }

@@ -46,7 +46,7 @@ struct ClusterImageTests {
         let objects = try await bench.repository.generations(of: "demo.example.com").current().objects()
         let addons = try objects.filter { $0.key.hasPrefix("addons/") }.map { try JSONValue(parsing: $0.value) }
         let config = try #require(
-            await CurrentConfiguration(of: "demo.example.com", in: bench.repository)?.nodes["control-plane-local-a"]
+            try await CurrentConfiguration(of: "demo.example.com", in: bench.repository)?.nodes["control-plane-local-a"]
         )
         let used = ManifestImages.all(in: addons).union((config.images ?? [:]).values).union(["a.io/busybox:1"])
         #expect(used == Set(listed.map { String($0[1]) }) && used.count == 8, "\(used)")

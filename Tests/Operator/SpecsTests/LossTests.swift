@@ -280,7 +280,7 @@ import Testing
         #expect(await scene.bench.run(Self.update).code == 0)
         try await scene.bench.store.remove(try StoreKey("\(Self.name)/\(name)"), when: .always)
         #expect(await scene.bench.run(Self.update).code == 0)
-        let inForce = await CurrentConfiguration(of: Self.name, in: ClusterRepository(store: scene.bench.store))
+        let inForce = try await CurrentConfiguration(of: Self.name, in: ClusterRepository(store: scene.bench.store))
         #expect(inForce?.number == 3 && inForce?.apiAddress == "10.64.0.254")
     }
 

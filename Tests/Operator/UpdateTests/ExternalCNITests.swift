@@ -24,7 +24,8 @@ import Testing
     @Test("nothing of the built-in network is published", arguments: ["kubenet", "cni"])
     func published(networking: String) async throws {
         let bench = try await running(networking)
-        let nodes = try #require(await CurrentConfiguration(of: "demo.example.com", in: bench.repository)).nodes.values
+        let nodes = try #require(try await CurrentConfiguration(of: "demo.example.com", in: bench.repository)).nodes
+            .values
         let isExternal = networking == "cni"
         #expect(nodes.map(\.network.hasExternalCNI) == (isExternal ? [true, true] : [nil, nil]))
         #expect(nodes.contains { $0.controlPlane?.addons.contains("pod-network") == true } != isExternal)

@@ -11,7 +11,8 @@ struct GossipNameTests {
 
     private func gossips(_ bench: Bench, _ name: String) async throws -> Bool {
         try await bench.succeed("update cluster \(name) --yes")
-        let nodes = try #require(await CurrentConfiguration(of: name, in: ClusterRepository(store: bench.store))).nodes
+        let nodes = try #require(try await CurrentConfiguration(of: name, in: ClusterRepository(store: bench.store)))
+            .nodes
             .values
         #expect(nodes.allSatisfy { $0.secrets.contains("gossip-key") || $0.usesGossip != true })
         #expect(await bench.run("update cluster \(name)").exited(0).output == "No changes need to be applied\n")

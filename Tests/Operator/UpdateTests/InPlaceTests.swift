@@ -76,7 +76,7 @@ import Testing
         let bench = try await bench()
         let cluster = try await ClusterRepository(store: bench.store).resolved("demo.example.com")
         let inForce = try #require(
-            await CurrentConfiguration(of: "demo.example.com", in: ClusterRepository(store: bench.store))
+            try await CurrentConfiguration(of: "demo.example.com", in: ClusterRepository(store: bench.store))
         )
         var nodes = inForce.nodes
         nodes["nodes"]?.role = .controlPlane
@@ -100,7 +100,10 @@ import Testing
             for name in EtcdClusterConfig.names { try? await EtcdScene.leave(scene.place(name)) }
         }
         #expect(await scene.bench.run("update cluster demo.example.com --yes").code == 0)
-        let inForce = await CurrentConfiguration(of: EtcdScene.cluster, in: ClusterRepository(store: scene.bench.store))
+        let inForce = try await CurrentConfiguration(
+            of: EtcdScene.cluster,
+            in: ClusterRepository(store: scene.bench.store)
+        )
         #expect(inForce?.number == 2 && inForce?.apiAddress == "10.64.0.254")
     }
 }

@@ -71,7 +71,7 @@ import Testing
         )
         try await forge(apiAddress: "192.168.1.254", in: bench)
         try await bench.succeed("update cluster \(name) --yes --accept-rollback")
-        let current = await CurrentConfiguration(of: name, in: bench.repository)
+        let current = try await CurrentConfiguration(of: name, in: bench.repository)
         #expect(current?.number == 2 && current?.apiAddress == nil)
     }
 }

@@ -74,7 +74,7 @@ struct DeleteClusterCommand: ContextCommand {
         for case let cloud as any SharedAccount in clouds {
             try await AccountPin(in: repository).refuseOtherAccount(of: name) { try await cloud.account(for: name) }
         }
-        let zone = unregister ? nil : await ClusterZone(of: name, in: repository, context.world)
+        let zone = unregister ? nil : try await ClusterZone(of: name, in: repository, context.world)
         // Before the specs go, which name the second stores.
         let copies = keys.isEmpty ? DeletionLoss.Copies() : try await loss.copies(in: context.world)
         guard yes else {

@@ -76,7 +76,7 @@ package struct PublishedArchitectures {
 
     /// A cluster's declared groups for another store, which knows nothing of the machines that were enrolled here.
     package func groupsStatingArchitectures(of cluster: ResolvedCluster) async throws -> [InstanceGroup] {
-        var (declared, known) = (try await repository.groups(of: cluster.name), await withArchitectures(cluster))
+        var (declared, known) = (try await repository.groups(of: cluster.name), try await withArchitectures(cluster))
         guard cluster.launching.architecture == nil, known.architectures != [.amd64] else { return declared }
         for index in declared.indices {
             let names = known.architectures(of: declared[index]).map(\.rawValue).joined(separator: ",")
@@ -86,8 +86,8 @@ package struct PublishedArchitectures {
     }
 
     /// Adds to a cluster the architectures that its current generation has, for whoever asks neither cloud nor machines.
-    package func withArchitectures(_ cluster: ResolvedCluster) async -> ResolvedCluster {
-        ArchitectureSurvey(cluster: cluster, inForce: await CurrentConfiguration(of: cluster.name, in: repository))
+    package func withArchitectures(_ cluster: ResolvedCluster) async throws -> ResolvedCluster {
+        ArchitectureSurvey(cluster: cluster, inForce: try await CurrentConfiguration(of: cluster.name, in: repository))
             .surveyed
     }
 }

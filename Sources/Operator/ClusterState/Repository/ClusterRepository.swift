@@ -92,7 +92,7 @@ package struct ClusterRepository: Sendable {
 
     /// A cluster's cloud, even if its spec is lost, because restoring a spec may have to wait for lost keys.
     package func cloudName(of name: String) async throws -> String {
-        if let node = await CurrentConfiguration(of: name, in: self)?.nodes.values.first { return node.cloud }
+        if let node = try await CurrentConfiguration(of: name, in: self)?.nodes.values.first { return node.cloud }
         return try await existing(name).spec.cloudProvider
     }
 
@@ -249,7 +249,7 @@ package struct ClusterRepository: Sendable {
                 throw CommandFailure(
                     "\(store.url)/\(key) is damaged: it is not a list of keys",
                     remedy: "write it again with kopslite update cluster \(name) --yes"
-                )
+                ).asDamage
             }
             trust = found
         }
@@ -265,21 +265,21 @@ package struct ClusterRepository: Sendable {
         if let document = try? JSONValue(parsing: object.bytes) { return document }
         let name = key.parts[0]
         if object.isRejected { try await refuseForeignKeyring(of: name) }
-        guard let number = try? await generations(of: name).head()?.head.generation else {
+        guard let number = try await unlessDamaged({ try await generations(of: name).head()?.head.generation }) else {
             if object.isRejected { throw Failure(rejecting: key, in: store) }
             throw StoreError.corrupt(key: key.description, reason: "it is not JSON")
         }
         throw CommandFailure(
             "\(store.url)/\(key) is damaged: \(object.isRejected ? StoredObject.rejection : "it is not JSON")",
             remedy: await LossCheck(in: self).bringingBack(number, of: name)
-        )
+        ).asDamage
     }
 
     func reading<Value>(_ key: StoreKey, _ read: () throws(SpecError) -> Value) throws -> Value {
         do {
             return try read()
         } catch {
-            throw CommandFailure(reasons: error.problems.map { "\(store.url)/\(key): \($0)" })
+            throw CommandFailure(reasons: error.problems.map { "\(store.url)/\(key): \($0)" }).asDamage
         }
     }
 }

@@ -22,21 +22,18 @@ package struct CurrentConfiguration: Sendable {
     }
 
     /// Reads the current configuration; `nil` if there is none.
-    package init?(of cluster: String, in repository: ClusterRepository) async {
-        let reader = try? await repository.generations(of: cluster)
-        guard let reader, let current = try? await reader.current() else {
-            let left = try? await PublishedNodeConfigs(
-                store: repository.store,
-                layout: ClusterLayout(clusterName: cluster)
-            )
-            .newest()
-            guard let left, !left.isEmpty else { return nil }
+    package init?(of cluster: String, in repository: ClusterRepository) async throws {
+        let reader = try await unlessDamaged { try await repository.generations(of: cluster) }
+        guard let reader, let current = try await unlessDamaged({ try await reader.current() }) else {
+            let layout = ClusterLayout(clusterName: cluster)
+            let left = try await PublishedNodeConfigs(store: repository.store, layout: layout).newest()
+            guard !left.isEmpty else { return nil }
             self.init(number: nil, nodes: left)
             return
         }
         var (nodes, sources) = ([String: NodeConfig](), [String: Int]())
         for name in current.manifest.objects.keys where name.hasPrefix("nodes/") {
-            guard let (config, source) = await Self.node(name, in: current, reader) else { continue }
+            guard let (config, source) = try await Self.node(name, in: current, reader) else { continue }
             (nodes[config.instanceGroup], sources[config.instanceGroup]) = (config, source)
         }
         self.init(number: current.number, nodes: nodes, sources: sources)
@@ -47,10 +44,13 @@ package struct CurrentConfiguration: Sendable {
         _ name: String,
         in current: Generation,
         _ reader: GenerationReader
-    ) async -> (config: NodeConfig, generation: Int)? {
-        if let config = try? await NodeConfig(name, in: current) { return (config, current.number) }
-        for generation in (try? await reader.history()) ?? [] {
-            if let config = try? await NodeConfig(name, in: generation) { return (config, generation.number) }
+    ) async throws -> (config: NodeConfig, generation: Int)? {
+        func config(in generation: Generation) async throws -> (NodeConfig, Int)? {
+            try await unlessDamaged { (try await NodeConfig(name, in: generation), generation.number) }
+        }
+        if let found = try await config(in: current) { return found }
+        for generation in try await reader.intactHistory() {
+            if let found = try await config(in: generation) { return found }
         }
         return nil
     }

@@ -96,7 +96,7 @@ package struct KeyringLocation: Sendable {
 
     /// Whether the store has only the cluster's specs, and the records of their files.
     package func isBeforeFirstUpdate() async throws -> Bool {
-        try await store.list(layout.root()).allSatisfy { ProtectedObject(at: $0) == .spec }
+        try await store.contents(of: layout).allSatisfy { ProtectedObject(at: $0) == .spec }
     }
 
     /// Whether this machine has the keyring of a cluster in this store that was not deleted from here.
@@ -235,7 +235,7 @@ package struct KeyringLocation: Sendable {
     ///
     /// - Returns: What the operator has to know; nothing if the cluster exists, or its keyring is not a file.
     func begin(now: Date, isShared: Bool) async throws -> [String] {
-        guard let path, try await store.list(layout.root()).isEmpty else { return [] }
+        guard let path, try await store.contents(of: layout).isEmpty else { return [] }
         let former = try (file == nil ? own?.retire() : nil).map {
             ["The store had a cluster of this name that was not deleted from here; its keyring is now \($0)"]
         }

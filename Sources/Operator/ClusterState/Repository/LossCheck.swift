@@ -64,7 +64,7 @@ package struct LossCheck {
         let followed = current.manifest.objects.keys.filter { $0.hasPrefix("spec/instancegroups/") }
         var missing = Set(followed).subtracting(there)
         guard !missing.isEmpty else { return }
-        let inForce = await CurrentConfiguration(of: name, in: repository)
+        let inForce = try await CurrentConfiguration(of: name, in: repository)
         for group in try await deletedControlPlanes(besides: groups, in: inForce, of: name) {
             missing.remove("spec/instancegroups/\(group).json")
         }

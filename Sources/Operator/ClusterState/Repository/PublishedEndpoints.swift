@@ -19,7 +19,7 @@ package struct PublishedEndpoints {
         let found = try await APIEndpoints(store: repository.store, layout: layout).records()
         var keys: [Data]?
         if !found.isEmpty {
-            let current = await CurrentConfiguration(of: cluster, in: repository)
+            let current = try await CurrentConfiguration(of: cluster, in: repository)
             // Anybody may have written the remains of a generation that cannot be verified.
             if let current, current.number != nil { keys = current.nodes.values.compactMap(\.endpointKeys).first }
             if keys == nil { keys = try await Self.keysInKeyring(of: cluster, in: repository) }

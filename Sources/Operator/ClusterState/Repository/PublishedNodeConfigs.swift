@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
+import Core
 import Foundation
 import StateStore
 
@@ -22,7 +23,9 @@ struct PublishedNodeConfigs {
     }
 
     private func config(at key: StoreKey) async throws -> NodeConfig? {
-        try await store.read(key).flatMap { try? JSONDecoder().decode(NodeConfig.self, from: Data($0.bytes)) }
+        try await unlessDamaged {
+            try await store.read(key).flatMap { try? JSONDecoder().decode(NodeConfig.self, from: Data($0.bytes)) }
+        }
     }
 
     private func newestFirst() async throws -> [StoreKey] {

@@ -132,7 +132,7 @@ package struct ReplayCheck {
         for role in InstanceRole.allCases {
             let files = try await SecretStore(store: repository.store, layout: layout).files(for: SecretReader(role))
             guard !files.isEmpty,
-                let config = await CurrentConfiguration(of: name, in: repository)?.nodes.values.first(where: {
+                let config = try await CurrentConfiguration(of: name, in: repository)?.nodes.values.first(where: {
                     $0.role == role
                 })
             else { continue }

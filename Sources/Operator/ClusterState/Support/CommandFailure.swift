@@ -5,13 +5,14 @@ import Core
 import StateStore
 
 /// An error that ends a command.
-package struct CommandFailure: Error, CustomStringConvertible {
+package struct CommandFailure: PossibleDamage, CustomStringConvertible {
     /// What failed and how to fix it, one line per reason.
     package let reasons: [String]
     /// Further lines to read or run as they are: a difference, commands, the next steps.
     package let details: [String]
     /// The exit code; 2 only if a check has failed, such as `validate` or `get drift`.
     package let exitCode: Int32
+    package private(set) var isDamage = false
 
     package init(_ message: String, remedy: String? = nil, exitCode: Int32 = 1) {
         self.init(reasons: [message + (remedy.map { "; \($0)" } ?? "")], exitCode: exitCode)
@@ -21,6 +22,13 @@ package struct CommandFailure: Error, CustomStringConvertible {
         self.reasons = reasons
         self.details = details
         self.exitCode = exitCode
+    }
+
+    /// The same failure, saying that what was read is damaged or lost.
+    package var asDamage: CommandFailure {
+        var failure = self
+        failure.isDamage = true
+        return failure
     }
 
     package var lines: [String] { reasons + details }

@@ -96,7 +96,7 @@ package struct ControlPlaneAccess {
             )
         }
         // Anybody may have written the remains of a generation that cannot be verified.
-        let current = await CurrentConfiguration(of: cluster.name, in: repository)
+        let current = try await CurrentConfiguration(of: cluster.name, in: repository)
         guard let current, current.number != nil, let address = current.apiAddress else { return records }
         shared.address = address
         return [shared] + records

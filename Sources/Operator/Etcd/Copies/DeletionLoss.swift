@@ -43,7 +43,7 @@ package struct DeletionLoss {
     /// The second stores of the specs and of the current generation, sorted; `nil` if neither can be read.
     package func secondStores() async throws -> [String]? {
         let declared = try await ClusterResolver(in: repository).resolvedIfUsable(name)
-        let inForce = await CurrentConfiguration(of: name, in: repository)
+        let inForce = try await CurrentConfiguration(of: name, in: repository)
         guard declared != nil || inForce != nil else { return nil }
         let published = inForce?.nodes.values.flatMap { $0.controlPlane?.etcdClusters ?? [] }.compactMap(\.backupStore)
         return Set((published ?? []) + (declared?.secondStores(beside: repository.store.url) ?? [:]).values).sorted()

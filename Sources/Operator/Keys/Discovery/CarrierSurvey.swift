@@ -28,7 +28,7 @@ package struct CarrierSurvey {
             )
         }
         let reports = try await StatusBoard.read(of: cluster.name, in: repository.store).reports
-        rows += await Self.mirrors(of: cluster, reports: reports, in: repository, world)
+        rows += try await Self.mirrors(of: cluster, reports: reports, in: repository, world)
     }
 
     /// One line for each stale carrier besides the store.
@@ -37,8 +37,8 @@ package struct CarrierSurvey {
         reports: [AgentStatus],
         in repository: ClusterRepository,
         _ world: any World
-    ) async -> [ValidationReport.Problem] {
-        await mirrors(of: cluster, reports: reports, in: repository, world).compactMap { row in
+    ) async throws -> [ValidationReport.Problem] {
+        try await mirrors(of: cluster, reports: reports, in: repository, world).compactMap { row in
             let says = row.addresses.isEmpty ? "" : " has \(row.addresses.joined(separator: ", ")), but"
             return row.problem.map {
                 .init(kind: "Discovery", name: row.name, message: "\(row.carrier) for \(row.name)\(says) \($0)")
@@ -51,7 +51,7 @@ package struct CarrierSurvey {
         reports: [AgentStatus],
         in repository: ClusterRepository,
         _ world: any World
-    ) async -> [Row] {
+    ) async throws -> [Row] {
         let listeners = reports.filter { $0.agent == "protokube" && $0.gossiped != nil }
         guard !listeners.isEmpty || cluster.maintainedZone != nil,
             let signed = try? await PublishedEndpoints(of: cluster.name, in: repository).signed, !signed.isEmpty
@@ -60,7 +60,7 @@ package struct CarrierSurvey {
         let heard = listeners.filter { signed[$0.instance] != nil }.map {
             row("gossip", $0.instance, Array(($0.gossiped ?? [:]).values), addresses)
         }
-        return await heard + names(of: cluster, addresses, in: repository, world)
+        return try await heard + names(of: cluster, addresses, in: repository, world)
     }
 
     private static func names(
@@ -68,8 +68,8 @@ package struct CarrierSurvey {
         _ addresses: [String],
         in repository: ClusterRepository,
         _ world: any World
-    ) async -> [Row] {
-        let current = await CurrentConfiguration(of: cluster.name, in: repository)
+    ) async throws -> [Row] {
+        let current = try await CurrentConfiguration(of: cluster.name, in: repository)
         guard let zone = ClusterZone(of: cluster.name, by: current, in: repository, world) else { return [] }
         do {
             let outside =

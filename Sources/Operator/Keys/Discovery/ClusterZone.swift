@@ -24,8 +24,8 @@ package struct ClusterZone: Sendable {
     }
 
     /// The zone of the current generation; `nil` if it has none.
-    package init?(of cluster: String, in repository: ClusterRepository, _ world: any World) async {
-        self.init(of: cluster, by: await CurrentConfiguration(of: cluster, in: repository), in: repository, world)
+    package init?(of cluster: String, in repository: ClusterRepository, _ world: any World) async throws {
+        self.init(of: cluster, by: try await CurrentConfiguration(of: cluster, in: repository), in: repository, world)
     }
 
     /// Anybody may have written the remains of a generation that cannot be verified.

@@ -20,12 +20,12 @@ package struct GossipKey {
     }
 
     /// Whether the cluster gossips; one that was built without does not start to because of its name.
-    package func isUsed() async -> Bool {
+    package func isUsed() async throws -> Bool {
         if let stated = cluster.cluster.metadata.annotations[Cluster.gossipAnnotation] { return stated == "true" }
         guard cluster.name.hasSuffix(".k8s.local"), cluster.cluster.spec.topology?.dns?.type != .unpublished else {
             return false
         }
-        return await CurrentConfiguration(of: cluster.name, in: repository)?.nodes.values.contains {
+        return try await CurrentConfiguration(of: cluster.name, in: repository)?.nodes.values.contains {
             $0.usesGossip == true
         } ?? true
     }
@@ -33,7 +33,7 @@ package struct GossipKey {
     /// The roles that need the key and lack it.
     func lacking() async throws -> [SecretReader] {
         var readers: [SecretReader] = []
-        for reader in await isUsed() ? [SecretReader.controlPlane, .node] : []
+        for reader in try await isUsed() ? [SecretReader.controlPlane, .node] : []
         where try await !secrets.has(Self.name, for: reader) { readers.append(reader) }
         return readers
     }

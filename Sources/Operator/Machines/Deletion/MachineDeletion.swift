@@ -90,7 +90,8 @@ package struct MachineDeletion {
         let cloud = try? await repository.cluster(cluster).flatMap(repository.providers.of)?.facts
         let facts = MachineHealth(launched: launched, board: board, now: world.now, cloud: cloud)
         // Others have left a record, but no machine runs them any more.
-        let running = await CurrentConfiguration(of: cluster, in: repository)?.etcdClusters ?? EtcdClusterConfig.names
+        let running =
+            try await CurrentConfiguration(of: cluster, in: repository)?.etcdClusters ?? EtcdClusterConfig.names
         var duties: [String] = []
         for name in running {
             guard let etcdState = try await EtcdClusterState(of: EtcdPlace(cluster, name, in: repository.store), facts),

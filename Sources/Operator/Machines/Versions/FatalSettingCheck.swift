@@ -58,7 +58,7 @@ package struct FatalSettingCheck {
     /// A refusal counts unless the same update changes a setting that it names.
     package func refuseFinish(in repository: ClusterRepository) async throws {
         guard old.emulated != nil, cluster.servedVersion.minor >= old.kubernetes.minor,
-            let current = await CurrentConfiguration(of: cluster.name, in: repository)
+            let current = try await CurrentConfiguration(of: cluster.name, in: repository)
         else { return }
         let board = try await StatusBoard.read(of: cluster.name, in: repository.store)
         let refusals = FinishRefusal.all(of: cluster, on: board).filter { refusal in

@@ -35,7 +35,7 @@ package struct VersionCheck {
     /// - Returns: The change of the minor release for a plan, with its way back; empty if there is none.
     /// - Throws: ``CommandFailure`` that explains what to do instead.
     package func run() async throws -> [PlanEntry] {
-        guard let current = await CurrentConfiguration(of: cluster.name, in: repository),
+        guard let current = try await CurrentConfiguration(of: cluster.name, in: repository),
             let old = ClusterVersions(current)
         else {
             try refuseOldEtcd(new.etcd)

@@ -148,12 +148,11 @@ package struct Preflight {
     }
 
     private func assetChecks() async -> [Check] {
-        let inventory = AssetInventory(
-            cluster: await PublishedArchitectures(in: repository).withArchitectures(cluster),
-            world: world
-        )
         let lock: AssetLock
-        do { lock = try await inventory.lock() } catch {
+        do {
+            let surveyed = try await PublishedArchitectures(in: repository).withArchitectures(cluster)
+            lock = try await AssetInventory(cluster: surveyed, world: world).lock()
+        } catch {
             return [Check(subject: "file repository", failure: Self.reason(error))]
         }
         var checks: [Check] = []

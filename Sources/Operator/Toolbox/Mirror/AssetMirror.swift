@@ -62,7 +62,7 @@ extension AssetLock {
         in world: any World
     ) async throws -> AssetLock {
         let inventory = AssetInventory(
-            cluster: await PublishedArchitectures(in: repository).withArchitectures(cluster),
+            cluster: try await PublishedArchitectures(in: repository).withArchitectures(cluster),
             world: world
         )
         let lock = try await inventory.lock()

@@ -57,7 +57,7 @@ package struct UpdateApplier: UpdatePart {
         let replaced = try? await plan.view.generations(of: cluster.name).head()?.head.generation
         let generation = GenerationChange(context: plan.context, objects: desired.objects, standing: plan.standing)
         let zone =
-            plan.changes.contains { $0.kind == PlanEntry.dnsRecordsKind } ? await generation.abandonedZone() : nil
+            plan.changes.contains { $0.kind == PlanEntry.dnsRecordsKind } ? try await generation.abandonedZone() : nil
         let published = try await publish(generation, with: keyring)
         if let published { progress("publish generation \(published)") }
         let machineCount = Set(plan.board.reports.map(\.instance)).count
@@ -118,7 +118,7 @@ package struct UpdateApplier: UpdatePart {
         }
         let secrets = try await checkedProvisioner.secrets(keyring)
         let declared = plan.desired.objects.filter { $0.key.hasPrefix("spec/") }
-        let inForce = await CurrentConfiguration(of: cluster.name, in: plan.view)
+        let inForce = try await CurrentConfiguration(of: cluster.name, in: plan.view)
         return try await DesiredStateRenderer(
             context: plan.context,
             lock: plan.lock,

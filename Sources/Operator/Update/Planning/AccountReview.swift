@@ -23,7 +23,7 @@ package struct AccountReview {
         do {
             return try await step()
         } catch let failure as Failure where failure.kind == .permanent && !request.options.leavesMachines {
-            let isUnpublished = await CurrentConfiguration(of: request.cluster.name, in: request.repository) == nil
+            let isUnpublished = try await CurrentConfiguration(of: request.cluster.name, in: request.repository) == nil
             let isNew = isUnpublished && !request.options.isOfTakeover
             guard isNew || failure.isCloudDenial else { throw failure }
             let survey = await survey(at: isNew ? .unplanned : .existing)

@@ -20,7 +20,7 @@ struct StorePlanner: UpdatePart {
         var changes = stored.missing.map { PlanEntry(.create, $0) } + checked.versionChanges
         let generation = GenerationChange(context: context, objects: objects, standing: stored.standing)
         if let change = try await generation.entry(with: stored.keyring) { changes.append(change) }
-        if changes.publishes, let zone = await generation.abandonedZone() {
+        if changes.publishes, let zone = try await generation.abandonedZone() {
             changes.append(PlanEntry(.delete, PlanEntry.dnsRecordsKind, zone.names.zone))
         }
         if let change = try await declarationChange(beside: changes) { changes.append(change) }

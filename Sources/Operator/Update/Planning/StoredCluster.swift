@@ -31,7 +31,7 @@ struct StoredCluster {
         if let keyring { secrets?.keyring = keyring }
         self.secrets = secrets
         etcdRecords = await Self.etcdRecords(of: cluster, in: repository.store)
-        inForce = await CurrentConfiguration(of: cluster.name, in: repository)
+        inForce = try await CurrentConfiguration(of: cluster.name, in: repository)
     }
 
     /// The membership records that can be read, by etcd cluster.

@@ -36,7 +36,7 @@ package struct TakeoverGuard: UpdatePart {
 
     package static func refuseUpgrade(of cluster: ResolvedCluster, in repository: ClusterRepository) async throws {
         guard let takeover = cluster.takeover,
-            let inForce = await CurrentConfiguration(of: cluster.name, in: repository),
+            let inForce = try await CurrentConfiguration(of: cluster.name, in: repository),
             let old = ClusterVersions(inForce)
         else { return }
         let new = ClusterVersions(cluster)

@@ -132,7 +132,7 @@ package struct ClusterRecovery {
             restores: survivors == nil && !isEnrolled,
             secondStores: Set(cluster.secondStores(beside: base.url).values).sorted(),
             differences: differences,
-            newerKeysets: await newerKeysets(in: controlPlanes, than: rehearsal.repository),
+            newerKeysets: try await newerKeysets(in: controlPlanes, than: rehearsal.repository),
             // Beside a backup, no machine with a blank volume founds an empty cluster.
             snapshot: isRunning ? nil : try await source.snapshot(rehearsal.keyring),
             entries: rehearsal.entries,
@@ -287,8 +287,8 @@ package struct ClusterRecovery {
     private func newerKeysets(
         in reports: [AgentStatus],
         than rehearsal: ClusterRepository
-    ) async -> [String] {
-        let configs = await CurrentConfiguration(of: name, in: rehearsal)?.nodes.values
+    ) async throws -> [String] {
+        let configs = try await CurrentConfiguration(of: name, in: rehearsal)?.nodes.values
         let known = configs?.first { $0.role == .controlPlane }?.keysetRevisions ?? [:]
         // The names become part of a command to paste.
         let revisions = reports.flatMap { $0.keysetRevisions ?? [:] }.filter {

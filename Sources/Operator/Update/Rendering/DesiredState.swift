@@ -30,7 +30,7 @@ struct DesiredStateRenderer: UpdatePart {
         if secrets != nil {
             try await DeletedSecret.refuseLoss(of: cluster.name, since: inForce, left: keys.secrets, in: store)
         }
-        let usesGossip = await GossipKey(cluster: cluster, repository: repository).isUsed()
+        let usesGossip = try await GossipKey(cluster: cluster, repository: repository).isUsed()
         // The update creates that key if it is missing.
         for role in usesGossip ? InstanceRole.allCases : [] {
             keys.secrets[role] = Set(keys.secrets[role, default: []] + [NodeConfig.gossipSecret]).sorted()

@@ -22,7 +22,7 @@ extension PulledImage {
         _ world: any World
     ) async throws -> [Self] {
         // The same cluster without its registry has the names from which the images have to be copied.
-        let plain = await PublishedArchitectures(in: repository).withArchitectures(cluster).withoutImageRewrite
+        let plain = try await PublishedArchitectures(in: repository).withArchitectures(cluster).withoutImageRewrite
         var renderer = GenerationRenderer(cluster: plain, declared: [:], keys: PublishedKeys(), lock: lock)
         renderer.addons = try await addons(of: cluster, in: repository, world)
         var images = Set(renderer.addons.index.addons.values.flatMap { $0.images ?? [] })

@@ -41,7 +41,7 @@ package struct FoundSettings {
         guard mayLackEtcd || isCurrent || finder != nil || cluster.lacksNetworkRange || hasRetention else {
             return (request, [])
         }
-        let isNew = await CurrentConfiguration(of: cluster.name, in: repository) == nil
+        let isNew = try await CurrentConfiguration(of: cluster.name, in: repository) == nil
         let namesBastions =
             cluster.cluster.spec.topology?.bastion?.bastionPublicName != nil && finder != nil
             && !cluster.bastions.isEmpty

@@ -85,7 +85,7 @@ package enum GroupDeletion {
         in repository: ClusterRepository,
         _ world: any World
     ) async throws -> [String] {
-        let published = await CurrentConfiguration(of: name, in: repository)?.nodes.keys.sorted() ?? []
+        let published = try await CurrentConfiguration(of: name, in: repository)?.nodes.keys.sorted() ?? []
         let cloud = try? world.cloud(named: cluster.spec.cloudProvider, for: repository)
         let found = try await cloud?.inventory(of: name) ?? CloudInventory()
         return Set(published + found.machines.map(\.instanceGroup) + found.groups).sorted()

@@ -65,7 +65,7 @@ struct PatchSelection {
             patches: patches,
             channel: upgrade.location
         )
-        let surveyed = await PublishedArchitectures(in: upgrade.repository).withArchitectures(cluster)
+        let surveyed = try await PublishedArchitectures(in: upgrade.repository).withArchitectures(cluster)
         return AssetInventory(cluster: surveyed, world: upgrade.world)
     }
 }

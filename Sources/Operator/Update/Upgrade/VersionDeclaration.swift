@@ -29,7 +29,7 @@ struct VersionDeclaration {
         let replay = ReplayCheck(UpdateCommands(clusterName: name), specs: specs, in: repository)
         if let failure = try await replay.failure() { throw failure }
         cluster = try await Self.resolved(specs.mapValues(\.bytes), name, in: repository)
-        let current = await CurrentConfiguration(of: name, in: repository)
+        let current = try await CurrentConfiguration(of: name, in: repository)
         published = current.flatMap { $0.number == nil ? nil : ClusterVersions($0) }
         self.specs = specs
         self.repository = repository

@@ -95,3 +95,7 @@ extension SpecProblem {
         SpecProblem(.unknownField, at: path, "unknown field", remedy: near.map { "did you mean \($0)?" } ?? "remove it")
     }
 }
+
+extension SpecError: PossibleDamage {
+    package var isDamage: Bool { true }
+}

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 
 /// Why there is no generation to follow, or why publishing one failed.
 public enum GenerationError: Error, Sendable, Equatable, CustomStringConvertible {
@@ -132,4 +133,8 @@ public enum GenerationError: Error, Sendable, Equatable, CustomStringConvertible
             "someone else published a generation of cluster \(cluster): expected \(expected), found \(found)"
         }
     }
+}
+
+extension GenerationError: PossibleDamage {
+    package var isDamage: Bool { true }
 }

@@ -116,6 +116,15 @@ public struct GenerationReader: Sendable {
         return (history, nil)
     }
 
+    /// The history up to the first generation that is damaged.
+    package func intactHistory(limit: Int = .max) async throws -> [Generation] {
+        guard let (history, error) = try await unlessDamaged({ try await readableHistory(limit: limit) }) else {
+            return []
+        }
+        if let error, (error as? any PossibleDamage)?.isDamage != true { throw error }
+        return history
+    }
+
     /// The generation before another one, for a machine, which may not list the store; `nil` if there is none.
     package func predecessor(of generation: Generation) async throws -> Generation? {
         guard let parent = generation.manifest.parent else { return nil }

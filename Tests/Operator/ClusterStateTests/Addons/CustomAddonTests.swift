@@ -281,7 +281,9 @@ import Testing
         for value in ["old", "new"] {
             bench.fileRepository.elsewhere[Self.site + "a.yaml"] = Self.configMap(value)
             try await bench.succeed(Self.update)
-            configs.append(try #require(await CurrentConfiguration(of: "demo.example.com", in: bench.repository)).nodes)
+            configs.append(
+                try #require(try await CurrentConfiguration(of: "demo.example.com", in: bench.repository)).nodes
+            )
         }
         let costs = try configs[0].mapValues {
             MachineChange(from: $0, to: try #require(configs[1][$0.instanceGroup])).cost
