@@ -30,7 +30,9 @@ import Testing
         init(_ state: State) {
             var state = state
             let count = JSONValue.int(state.places.count)
-            state.deployment = ["spec": ["replicas": count], "status": ["updatedReplicas": count]]
+            state.deployment = [
+                "metadata": ["name": "coredns"], "spec": ["replicas": count], "status": ["updatedReplicas": count],
+            ]
             box = Mutex(state)
         }
 

@@ -8,6 +8,13 @@ import SystemPackage
 
 @testable import TurnTesting
 
+extension HTTPResponse {
+    /// An API server's answer to a check that passes.
+    static let healthy = HTTPResponse(status: 200, body: Array("ok".utf8))
+    /// An API server's answer for an object that does not exist.
+    static let absent = HTTPResponse(status: 404, body: Array(#"{"kind":"Status","reason":"NotFound"}"#.utf8))
+}
+
 /// A minimal etcd and API server behind one HTTP client.
 final class FakeControlPlane: HTTPClient {
     private struct State {
@@ -50,12 +57,12 @@ final class FakeControlPlane: HTTPClient {
             throw CancellationError()
         }
         if path.hasSuffix("/kopslite-routes/configmaps"), request.method == "GET" { return answer(["items": []]) }
-        if path == "/readyz" { return HTTPResponse(status: state.withLock(\.isAPIReady) ? 200 : 503) }
+        if path == "/readyz" { return state.withLock(\.isAPIReady) ? .healthy : HTTPResponse(status: 503) }
         if path == "/api/v1/nodes" { return answer(["kind": "NodeList", "items": .array(nodes)]) }
         if path.hasSuffix("/certificatesigningrequests") { return answer(["items": []]) }
         if path == "/api/v1" { return answer(Self.resources) }
         if request.method == "PATCH" { return try patch(path, with: JSONValue(parsing: request.body)) }
-        return object(path).map { answer($0) } ?? HTTPResponse(status: 404)
+        return object(path).map { answer($0) } ?? .absent
     }
 
     private func patch(_ path: String, with patch: JSONValue) -> HTTPResponse {

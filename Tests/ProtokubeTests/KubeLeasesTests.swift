@@ -33,7 +33,7 @@ final class LeaseServer: HTTPClient {
             let path = String(request.url.dropFirst("https://127.0.0.1:443".count))
             state.requests.append("\(request.method) \(path)")
             switch (request.method, path) {
-            case ("GET", "/readyz"): return HTTPResponse(status: state.readiness)
+            case ("GET", "/readyz"): return state.readiness == 200 ? .healthy : HTTPResponse(status: state.readiness)
             case ("GET", "/readyz/shutdown"): return HTTPResponse(status: state.isShuttingDown ? 500 : 200)
             case ("GET", Self.path): return try Self.answer(state.lease)
             case ("POST", _) where state.lease != nil: return HTTPResponse(status: 409)
@@ -52,7 +52,7 @@ final class LeaseServer: HTTPClient {
     }
 
     private static func answer(_ object: JSONValue?) throws -> HTTPResponse {
-        guard let object else { return HTTPResponse(status: 404) }
+        guard let object else { return .absent }
         return HTTPResponse(status: 200, body: try object.encoded())
     }
 }

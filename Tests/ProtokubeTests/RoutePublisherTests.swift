@@ -17,7 +17,7 @@ import Testing
 
         func loseNamespace() { hasNamespace = false }
         func send(_ request: HTTPRequest) throws -> HTTPResponse {
-            guard hasNamespace else { return HTTPResponse(status: 404) }
+            guard hasNamespace else { return .absent }
             var object = try JSONValue(parsing: request.body)
             let name = object["metadata"]?["name"]?.string ?? ""
             let known = objects[name]?["metadata"]?["resourceVersion"]?.string

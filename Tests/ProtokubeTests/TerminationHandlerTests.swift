@@ -179,11 +179,12 @@ import Testing
         func send(_ request: HTTPRequest) -> HTTPResponse {
             if request.method != "GET" { writes.withLock { $0.append("\(request.method) \(request.url)") } }
             let pods = #"{"items": [{"metadata": {"name": "web", "namespace": "default"}}]}"#
-            let node = #"{"status": {"conditions": [{"type": "Ready", "status": "True"}]}}"#
+            let node = #"{"metadata": {}, "status": {"conditions": [{"type": "Ready", "status": "True"}]}}"#
             let cordoned = #"{"metadata": {"annotations": {"kopslite.io/cordoned-for-event": "a test"}}}"#
             let object = request.url.hasSuffix("/nodes/cordoned") ? cordoned : node
-            let body = request.url.contains("fieldSelector") ? pods : object
-            return HTTPResponse(status: request.url.hasSuffix("/nodes/gone") ? 404 : 200, body: Array(body.utf8))
+            let isObject = request.url.contains("/nodes/")
+            let body = request.url.contains("fieldSelector") ? pods : isObject ? object : #"{"items": []}"#
+            return request.url.hasSuffix("/nodes/gone") ? .absent : HTTPResponse(status: 200, body: Array(body.utf8))
         }
     }
 

@@ -50,11 +50,9 @@ public struct KubeClient: Sendable {
     /// Returns if the server is ready (`/readyz`, or `/healthz` if that is not served).
     public func healthz() async throws {
         let ready = try await send("GET", "/readyz")
-        if ready.status == 404 {
-            try Self.check(await send("GET", "/healthz"), "GET", "/healthz")
-        } else {
-            try Self.check(ready, "GET", "/readyz")
-        }
+        let (path, answer) = ready.status == 404 ? ("/healthz", try await send("GET", "/healthz")) : ("/readyz", ready)
+        try Self.check(answer, "GET", path)
+        guard answer.body.starts(with: "ok".utf8) else { throw KubeError(unexpected: answer, to: "GET", path) }
     }
 
     /// The document at a path such as `/api/v1/nodes/a`; `nil` if there is none.
@@ -63,7 +61,7 @@ public struct KubeClient: Sendable {
     /// Some fields of the document at a path; `nil` if there is none.
     package func get(_ path: String, fields: FieldMask) async throws -> JSONValue? {
         let response = try await send("GET", path)
-        return response.status == 404 ? nil : try Self.document(response, "GET", path, fields: fields)
+        return Self.isAbsence(response, at: path) ? nil : try Self.document(response, "GET", path, fields: fields)
     }
 
     /// The server's copy of an object; `nil` if there is none.
@@ -125,8 +123,8 @@ public struct KubeClient: Sendable {
     @discardableResult
     public func delete(_ path: String) async throws -> Bool {
         let response = try await send("DELETE", path + "?propagationPolicy=Background")
-        if response.status == 404 { return false }
-        try Self.check(response, "DELETE", path)
+        if Self.isAbsence(response, at: path) { return false }
+        _ = try Self.document(response, "DELETE", path)
         return true
     }
 
@@ -224,13 +222,27 @@ public struct KubeClient: Sendable {
         fields: FieldMask = .all
     ) throws(KubeError) -> JSONValue {
         try check(response, method, path)
-        guard let document = try? fields.parse(response.body), document.object != nil else {
-            throw KubeError(
-                code: response.status,
-                reason: "BadAnswer",
-                message: "\(method) \(path): the response is not a JSON object"
-            )
-        }
+        guard let document = try? fields.parse(response.body), let members = document.object,
+            method != "GET" || isExpected(members, at: path)
+        else { throw KubeError(unexpected: response, to: method, path) }
         return document
+    }
+
+    /// Whether a document is of the sort that the shape of its path promises.
+    private static func isExpected(_ members: [String: JSONValue], at path: String) -> Bool {
+        let steps = path.prefix { $0 != "?" }.split(separator: "/")
+        // Go encodes an empty list as `null`.
+        func hasList(_ name: String) -> Bool { members[name].map { $0.array != nil || $0 == .null } ?? false }
+        guard steps.count > 1, steps[0] == "api" || steps[0] == "apis" else { return true }
+        if steps[0] == "apis", steps.count == 2 { return hasList("versions") }
+        var rest = steps.dropFirst(steps[0] == "api" ? 2 : 3)
+        if rest.count > 2, rest.first == "namespaces" { rest = rest.dropFirst(2) }
+        if rest.count < 2 { return hasList(rest.isEmpty ? "resources" : "items") }
+        // A subresource may be anything.
+        return rest.count > 2 || members["metadata"]?.object != nil
+    }
+
+    private static func isAbsence(_ response: HTTPResponse, at path: String) -> Bool {
+        response.status == 404 && KubeError(response, method: "GET", path: path).code == 404
     }
 }

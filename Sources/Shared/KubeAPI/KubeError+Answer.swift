@@ -22,6 +22,14 @@ extension KubeError {
     init(_ response: HTTPResponse, method: String, path: String) {
         let status = try? JSONDecoder().decode(Status.self, from: Data(response.body))
         let text = status?.kind == "Status" ? status?.message : nil
+        // API servers leave an unknown group to Go's own handler, and so does a kubelet behind their proxy.
+        let isUnserved =
+            (path.hasPrefix("/apis/") || path.contains("/proxy/"))
+            && response.body.starts(with: "404 page not found".utf8)
+        if response.status == 404, status?.kind != "Status", !isUnserved {
+            self.init(unexpected: response, to: method, path)
+            return
+        }
         // The message of a refused eviction does not say which budget has refused it.
         let budget = status?.details?.causes?.first { $0.reason == "DisruptionBudget" }?.message
         self.init(
@@ -30,6 +38,12 @@ extension KubeError {
             message: "\(method) \(path): " + (budget ?? text ?? "the server answered \(response.status)"),
             retryAfter: status?.details?.retryAfterSeconds.map { .seconds($0) }
         )
+    }
+
+    /// The error for a response that no API server would send, such as a gateway's page.
+    init(unexpected response: HTTPResponse, to method: String, _ path: String) {
+        let message = "\(method) \(path): the answer (\(response.status)) is no API server's; check its load balancer"
+        self.init(code: response.status == 404 ? 0 : response.status, reason: "BadAnswer", message: message)
     }
 
     /// The reason for responses without a `Status`, such as those of a proxy.

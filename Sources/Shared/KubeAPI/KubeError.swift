@@ -4,7 +4,7 @@
 ///
 /// - Shape: follows `Status` of `k8s.io/apimachinery/pkg/apis/meta/v1`.
 public struct KubeError: Error, Sendable, Equatable, CustomStringConvertible {
-    /// The HTTP status; 0 if the request was never sent.
+    /// The HTTP status; 0 if the request was never sent, or a 404 has not come from an API server.
     public var code: Int
     /// The machine-readable reason, such as `NotFound`, `Conflict` or `Forbidden`; the client adds `InvalidObject`,
     /// `NotServed` and `BadAnswer`.

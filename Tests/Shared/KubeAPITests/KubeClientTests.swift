@@ -153,6 +153,37 @@ import Testing
         )
     }
 
+    @Test(arguments: [
+        ("/api/v1/nodes", 200, "<html>"), ("/api/v1/nodes", 200, #"{"message":"busy"}"#),
+        ("/api/v1/namespaces/a/pods?limit=1", 200, #"{"items":"none"}"#), ("/api/v1/namespaces/a", 200, "{}"),
+        ("/apis/apps/v1", 200, "{}"), ("/apis/apps", 200, "{}"), ("/api/v1/nodes/a", 404, "<html>"),
+        ("/apis/apps/v1/deployments", 404, #"{"message":"no route"}"#),
+        ("/api/v1/nodes/a", 404, "404 page not found\n"),
+    ]) func aGatewaysAnswerIsNoAbsence(_ path: String, _ status: Int, _ body: String) async {
+        await server.script(path, [HTTPResponse(status: status, body: Array(body.utf8))])
+        let error = await #expect(throws: KubeError.self) { _ = try await client.get(path) }
+        #expect(error?.reason == "BadAnswer" && error?.code != 404 && error?.isTransient == true)
+    }
+
+    @Test(arguments: [200, 404]) func aGatewaysPageConfirmsNothing(_ status: Int) async {
+        let page = HTTPResponse(status: status, body: Array("<html>".utf8))
+        for path in ["/api/v1/nodes/a?propagationPolicy=Background", "/readyz", "/healthz"] {
+            await server.script(path, [page])
+        }
+        await #expect(throws: KubeError.self) { _ = try await client.delete("/api/v1/nodes/a") }
+        await #expect(throws: KubeError.self) { try await client.healthz() }
+    }
+
+    @Test func anAPIServersOwnWordsForNothingAreBelieved() async throws {
+        await server.script(
+            "/apis/example.com/v1",
+            [HTTPResponse(status: 404, body: Array("404 page not found\n".utf8))]
+        )
+        #expect(try await client.get("/apis/example.com/v1")?.object == .none)
+        try await server.script("/api/v1/nodes?limit=500", [FakeServer.answer(200, ["items": .null])])
+        #expect(try await client.list("/api/v1/nodes").isEmpty)
+    }
+
     @Test func readinessFallsBackToHealth() async throws {
         let ok = HTTPResponse(status: 200, body: Array("ok".utf8))
         await server.script(
