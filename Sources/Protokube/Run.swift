@@ -47,14 +47,16 @@ struct Run: Sendable {
         async let _ = parts.queues.run()
         async let _ = parts.watches.run(on: clock, waking: parts.reported.wakeSignal)
         return try await parts.reported.run(once: once) { reporter in
-            // If the inputs cannot be read, the first step reports why, and no other step can run.
-            let needs = (try? await parts.nodeState.inputs()).map { StepRequirements($0.config) }
-            let inputs = InputsStep(nodeState: parts.nodeState, blueprint: needs, log: log)
-            guard let needs else { return [inputs] }
+            let needs: StepRequirements
+            do { needs = StepRequirements(try await parts.nodeState.inputs().config) } catch {
+                // This step reports why, and no other step can run.
+                return [InputsStep(nodeState: parts.nodeState, blueprint: nil, log: log)]
+            }
             await reporter.includes(etcdClusters: needs.etcdClusters)
             let list = StepList(of: self, parts, for: needs, reporter: reporter)
             parts.queues.monitoring.add { [metrics = list.metrics] in await monitor(metrics) }
-            let standsBy = needs.awaitsSnapshot ? await !StandbyStep.hasEnded(on: node) : false
+            let standsBy = needs.awaitsSnapshot ? try await !StandbyStep.hasEnded(on: node) : false
+            let inputs = InputsStep(nodeState: parts.nodeState, blueprint: needs, log: log)
             return [inputs] + list.steps(standingBy: standsBy)
         }
     }
@@ -81,7 +83,7 @@ struct Run: Sendable {
             api: LocalAPIServer(nodeState: nodeState, http: http, timeouts: KubeLeases.longTimeouts),
             now: { Date() },
             isLeaving: {
-                for place in etcd where await place.isLeaving() { return true }
+                for place in etcd where try await place.isLeaving() { return true }
                 return false
             }
         )

@@ -34,6 +34,7 @@ import Testing
         let clock = SimulatedClock()
         let store: MemoryStore
         var fatal = [2]
+        var hasJournal = true
 
         /// What the agent does in a few passes, and the settings that etcd then has.
         @discardableResult
@@ -55,7 +56,10 @@ import Testing
                 now: { clock.now.offset },
                 service: { Service(settings: $0, running: running) },
                 serves: { !crashes() },
-                exits: { _ in crashes() ? Array(repeating: "refused \(running.value?.milliCPU ?? 0)", count: 3) : [] }
+                exits: { _ in
+                    guard hasJournal else { return nil }
+                    return crashes() ? Array(repeating: "refused \(running.value?.milliCPU ?? 0)", count: 3) : []
+                }
             )
             for _ in 0..<6 {
                 let process = try await trial.process()
@@ -89,6 +93,16 @@ import Testing
         #expect(try await second.follow(2, generation: 3) == 2, "a later generation is tried again")
         try await first.follow(1, generation: 4)
         #expect(first.memory.value?.rollback == nil)
+    }
+
+    @Test func withoutTheJournalNewSettingsHaveToServeLonger() async throws {
+        var member = Member(store: store)
+        try await member.follow(1)
+        member.hasJournal = false
+        try await member.follow(3)
+        #expect(member.memory.value?.isOnTrial == true)
+        for _ in 0..<3 { try await member.follow(3) }
+        #expect(member.memory.value?.isOnTrial == false && member.running.value?.milliCPU == 3)
     }
 
     @Test func withADamagedWayBackAMemberTriesNothingAndSaysSo() async throws {

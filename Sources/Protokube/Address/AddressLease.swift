@@ -74,8 +74,12 @@ struct AddressLease: MachineLeases {
             hasLeader = await etcd.hasLeader()
         }
         if hasLeader == false { return .lost("its etcd member has no leader") }
-        if let lease = await named, let current = try? await overriding(lease), current.holder != holder {
-            return .lost("the Lease names \(current.holder.isEmpty ? "nobody" : current.holder)")
+        do {
+            if let lease = await named, let current = try await overriding(lease), current.holder != holder {
+                return .lost("the Lease names \(current.holder.isEmpty ? "nobody" : current.holder)")
+            }
+        } catch {
+            // A Lease that may be overridden is no reason to withdraw the address.
         }
         return hasLeader == nil ? .unknown : .sound
     }

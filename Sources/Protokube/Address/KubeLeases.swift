@@ -27,10 +27,10 @@ struct KubeLeases: MachineLeases {
     /// The lease duration that other readers see.
     var duration = AddressElection.Timing().lease
     /// Whether this machine is about to lose its etcd members, so that the address moves before the API server fails.
-    var isLeaving: @Sendable () async -> Bool = { false }
+    var isLeaving: @Sendable () async throws -> Bool = { false }
 
     func ready() async throws {
-        guard await !isLeaving() else { throw NotServing(description: "its etcd members are no longer declared") }
+        guard try await !isLeaving() else { throw NotServing(description: "its etcd members are no longer declared") }
         do {
             do {
                 try await api.client().healthz()
@@ -53,8 +53,8 @@ struct KubeLeases: MachineLeases {
     /// The Lease as the first other API server to answer has it; `nil` if none does.
     func readElsewhere() async -> MachineLease? {
         await withTaskGroup(of: MachineLease?.self) { group in
-            for client in (try? await api.others()) ?? [] {
-                group.addTask { try? await client.get(path).map(Self.lease) }
+            for client in await others() {
+                group.addTask { do { return try await client.get(path).map(Self.lease) } catch { return nil } }
             }
             defer { group.cancelAll() }
             for await case let lease? in group { return lease }
@@ -68,14 +68,20 @@ struct KubeLeases: MachineLeases {
 
     func resign(_ known: MachineLease?, of holder: String) async -> Bool {
         if let known, (try? await write(known)) != nil { return true }
-        for client in (try? await api.others()) ?? [] {
-            guard var lease = try? await client.get(path).map(Self.lease) else { continue }
-            guard lease.holder == holder else { return true }
-            lease.holder = ""
-            if (try? await write(lease, by: client)) != nil { return true }
+        for client in await others() {
+            do {
+                guard var lease = try await client.get(path).map(Self.lease) else { continue }
+                guard lease.holder == holder else { return true }
+                lease.holder = ""
+                _ = try await write(lease, by: client)
+                return true
+            } catch { continue }
         }
         return false
     }
+
+    /// Without this machine's credentials none of them answers, which ``ready()`` reports.
+    private func others() async -> [KubeClient] { do { return try await api.others() } catch { return [] } }
 
     private func write(_ lease: MachineLease, by client: KubeClient) async throws -> MachineLease {
         let object = object(lease)

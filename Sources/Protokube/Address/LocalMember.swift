@@ -15,8 +15,9 @@ protocol LocalMember: Sendable {
 extension EtcdPlace: LocalMember {
     func hasLeader() async -> Bool? {
         if let status = try? await gateway().status(of: loopback()) { return status.leader != 0 }
-        let unit = try? await node.unit(named: "etcd-\(etcdCluster).service")
-        return unit == nil || unit?.active == "active" ? nil : false
+        do { return try await node.unit(named: "etcd-\(etcdCluster).service").active == "active" ? nil : false } catch {
+            return nil
+        }
     }
 
     func read(_ key: [UInt8]) async throws -> EtcdKeyValue? {

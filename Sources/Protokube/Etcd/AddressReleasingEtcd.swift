@@ -9,7 +9,7 @@ struct AddressReleasingEtcd: EtcdSupervisor {
     /// `nil` if there is no other control plane to wait for.
     let turn: MemberTurn?
     /// Whether the member serves; one that does not restarts without a turn.
-    var serves: @Sendable () async -> Bool = { true }
+    var serves: @Sendable () async throws -> Bool = { true }
 
     func process() async throws -> MemberObservation.Process { try await etcd.process() }
     func checkStart() async throws { try await etcd.checkStart() }
@@ -23,12 +23,14 @@ struct AddressReleasingEtcd: EtcdSupervisor {
     }
 
     func admitRestart() async throws {
-        if let turn, await serves() { try await turn.takeForRestart() }
+        if let turn, try await serves() { try await turn.takeForRestart() }
     }
 
     func stop() async throws {
         // Whatever keeps its state from being read must not keep it running.
-        if (try? await etcd.process()) == .stopped { return try await etcd.stop() }
+        let isStopped: Bool
+        do { isStopped = try await etcd.process() == .stopped } catch { isStopped = false }
+        if isStopped { return try await etcd.stop() }
         try await recess.during { try await etcd.stop() }
     }
 }

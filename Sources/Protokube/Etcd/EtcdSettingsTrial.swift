@@ -50,8 +50,9 @@ struct EtcdSettingsTrial: EtcdSupervisor {
     let memory: SharedValue<Memory>
     let now: @Sendable () -> Duration
     let service: @Sendable (EtcdSettings) async throws -> any EtcdSupervisor
-    let serves: @Sendable () async -> Bool
-    let exits: @Sendable (Duration) async -> [String]
+    let serves: @Sendable () async throws -> Bool
+    /// `nil` if the journal cannot be read.
+    let exits: @Sendable (Duration) async -> [String]?
 
     func checkStart() async throws { try await service(declared).checkStart() }
     func checkInstalled() async throws { try await service(declared).checkInstalled() }
@@ -67,7 +68,7 @@ struct EtcdSettingsTrial: EtcdSupervisor {
         let process = try await service(wanted).process()
         if record.isDamaged == true {
             state.rollback = damage
-            if process == .running(isCurrent: true), await serves() { await write(Record(working: declared)) }
+            if process == .running(isCurrent: true), try await serves() { await write(Record(working: declared)) }
             // Without a way back, the member tries no new settings.
             return process == .stopped ? process : .running(isCurrent: true)
         }
@@ -78,7 +79,7 @@ struct EtcdSettingsTrial: EtcdSupervisor {
         let started = state.started ?? now()
         state.started = started
         let isOnTrial = process == .running(isCurrent: true) && failed == nil
-        let isServing = await serves()
+        let isServing = try await serves()
         if isServing { state.firstServed = state.firstServed ?? now() }
         if isServing, !isOnTrial { state.formerError = nil }
         guard let working = record.working, working != declared else {
@@ -86,12 +87,14 @@ struct EtcdSettingsTrial: EtcdSupervisor {
             return process
         }
         if isServing, !isOnTrial { return process }
-        if isServing, now() - (state.firstServed ?? now()) >= Self.stableTime, await exits(Self.stableTime).isEmpty {
+        let served = now() - (state.firstServed ?? now())
+        // Without the journal, only a longer time shows that the settings work.
+        if isServing, served >= Self.stableTime, await exits(Self.stableTime)?.isEmpty ?? (served >= Self.timeout) {
             await write(Record(working: declared))
             return process
         }
         state.isOnTrial = isOnTrial
-        let errors = await exits(now() - started)
+        let errors = await exits(now() - started) ?? []
         guard EtcdExits.damage(in: errors) == nil else { return process }
         let crash = errors.count >= EtcdExits.loop ? errors.last : nil
         if isOnTrial {

@@ -35,10 +35,11 @@ struct PeerListenerStep: Step {
         }
         job.begin { [exchanges, survey] in
             try await listener.run { path in
-                if path == ControlPlaneSurvey.path { return try? await survey().map { try encodeForStore($0) } }
-                for exchange in exchanges {
+                do {
+                    if path == ControlPlaneSurvey.path { return try await survey().map { try encodeForStore($0) } }
+                    for exchange in exchanges { if let answer = try await exchange.answer(to: path) { return answer } }
+                } catch {
                     // To the machine that asks, this one is then silent.
-                    if let answer = try? await exchange.answer(to: path) { return answer }
                 }
                 return nil
             }

@@ -48,10 +48,10 @@ extension StandaloneEtcdSite {
         if others.isEmpty || compared.value == machine { return }
         let gateway = try await gateway()
         let statuses = await gateway.statuses(of: others)
-        // A member without a vote or without a leader cannot tell who the members are.
-        let informed = others.first { statuses[$0].map { $0.leader != 0 && !$0.isLearner } == true }
-        guard let informed, let listed = try? await gateway.members(at: informed) else { return }
-        try check(machine, listed: listed.members)
+        // A member without a vote or a leader cannot tell who the members are, nor can one that awaits a restore.
+        let informed = statuses.filter { $1.leader != 0 && !$1.isLearner && !$1.errors.joined().contains("CORRUPT") }
+        guard let endpoint = informed.keys.min() else { return }
+        try check(machine, listed: await gateway.members(at: endpoint).members)
         compared.value = machine
     }
 

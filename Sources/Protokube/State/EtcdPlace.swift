@@ -28,6 +28,7 @@ struct EtcdPlace: EtcdSite {
     var turn: MemberTurn?
     var exits: EtcdExits?
     let trial = SharedValue<EtcdSettingsTrial.Memory>()
+    let lastMember = SharedValue<String>()
 
     func runInBackground(_ work: @escaping @Sendable () async -> Void) { backgroundQueue.add(work) }
     var node: any NodeWriter { nodeState.node }
@@ -58,9 +59,12 @@ struct EtcdPlace: EtcdSite {
     }
 
     /// Whether this machine's member is no longer declared, so that the machine is about to lose its data.
-    func isLeaving() async -> Bool {
-        guard let member = try? await place().member, let spec = try? await spec() else { return false }
-        return !spec.members.contains(member)
+    func isLeaving() async throws -> Bool {
+        do { lastMember.value = try await place().member } catch {
+            // The volume's step reports this, and the volume of a leaving machine may be the first thing to go.
+        }
+        let members = try await spec().members
+        return lastMember.value.map { !members.contains($0) } ?? members.isEmpty
     }
 
     func place() async throws -> EtcdAgent.Place {
@@ -85,10 +89,13 @@ struct EtcdPlace: EtcdSite {
     }
 
     private func volume(labelled label: String) async throws -> MemberVolume {
-        // If there is no volume, the disk reports that when it is used.
-        guard let volume = try? await finder.volumes(labelled: label, of: clusterName).first,
-            let path = volume.directory
-        else {
+        var volume: AnnouncedVolume?
+        do {
+            volume = try await finder.volumes(labelled: label, of: clusterName).first
+        } catch let failure as Failure where failure.code.hasPrefix("volume") {
+            // The disk reports what is wrong with the announcement when it is used.
+        }
+        guard let volume, let path = volume.directory else {
             return disk(labelled: label, of: clusterState.boot.instance, finder: finder, tools: tools, probe: probe)
         }
         let membership = try EtcdMembership(label: volume.labels[label] ?? "", of: volume.name)
@@ -109,14 +116,14 @@ struct EtcdPlace: EtcdSite {
             memory: trial,
             now: now,
             service: { try await service(of: etcd, with: $0, on: volume, of: place) },
-            serves: { await serves() },
-            exits: { await exits?.errors(within: $0) ?? [] }
+            serves: { try await probeMember() },
+            exits: { if let exits { await exits.errors(within: $0) } else { [] } }
         )
         return AddressReleasingEtcd(
             etcd: supervisor,
             recess: recess,
             turn: etcd.members.count > 1 ? turn : nil,
-            serves: { await serves() }
+            serves: { try await probeMember() }
         )
     }
 

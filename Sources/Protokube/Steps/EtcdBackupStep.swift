@@ -41,7 +41,7 @@ struct EtcdBackupStep: Step {
             return try await site.clearScratch()
         }
         guard await member.hasSource else { return }
-        if await !isPopulated(), await isNew() {
+        if await !isPopulated(), try await isNew() {
             isEarly.value = true
             return
         }
@@ -53,9 +53,9 @@ struct EtcdBackupStep: Step {
         if let last = try pass.last { try check(last, await interval()) }
     }
 
-    /// A record that cannot be read is for the pass to report.
-    private func isNew() async -> Bool {
-        guard let record = try? await site.registers.read(.record)?.value, record.epoch == 1,
+    /// A damaged record is for the pass to report.
+    private func isNew() async throws -> Bool {
+        guard let record = try await site.registers.readReplaceable(.record).value, record.epoch == 1,
             let begun = record.begun.flatMap({ try? Date($0, strategy: .iso8601) })
         else { return false }
         return abs(Date().timeIntervalSince(begun)) < Self.populationTimeout
@@ -77,7 +77,7 @@ struct EtcdBackupStep: Step {
 
     /// The time between two backups, in words; the default interval if the policy cannot be read.
     func interval() async -> String {
-        let seconds = Int(((try? await site.backupPolicy()) ?? .standard).interval)
+        let seconds = Int((await forHint { try await site.backupPolicy() } ?? .standard).interval)
         return seconds % 60 == 0 && seconds > 60 ? "\(seconds / 60) minutes" : "\(seconds) s"
     }
 }

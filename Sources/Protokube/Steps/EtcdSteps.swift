@@ -68,11 +68,13 @@ struct EtcdSteps {
 }
 
 extension EtcdSite {
-    /// Whether this machine's member serves, so that an API server can start.
-    func serves() async -> Bool {
-        guard let place = try? await place(), let status = try? await gateway().status(of: place.clientURL) else {
-            return false
-        }
+    /// Whether this machine's member is known to serve, so that an API server can start.
+    func serves() async -> Bool { do { return try await probeMember() } catch { return false } }
+
+    /// Whether this machine's member serves; a machine that cannot ask it throws.
+    func probeMember() async throws -> Bool {
+        let (place, gateway) = (try await place(), try await gateway())
+        guard let status = try? await gateway.status(of: place.clientURL) else { return false }
         return status.leader != 0 && !status.isLearner
     }
 }

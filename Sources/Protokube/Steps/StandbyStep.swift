@@ -21,12 +21,12 @@ struct StandbyStep: Step {
     let patience: Duration = .seconds(86400)
     let cadence: Duration = .seconds(3600)
 
-    static func hasEnded(on node: any NodeWriter) async -> Bool { (try? await node.read(receipt)) != nil }
+    static func hasEnded(on node: any NodeWriter) async throws -> Bool { try await node.status(of: receipt) != nil }
 
     func poll(after failure: Failure) -> Duration? { .milliseconds(500) }
 
     func converge(_ observer: any StepObserver) async throws {
-        guard await !Self.hasEnded(on: node) else { return }
+        guard try await !Self.hasEnded(on: node) else { return }
         guard try await registers.read(.record) != nil else {
             throw Failure(
                 .waiting,

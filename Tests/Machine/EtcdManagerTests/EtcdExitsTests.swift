@@ -36,7 +36,7 @@ import Testing
         ([], "etcd-main.service: Failed with result 'exit-code'.", false),
     ])
     func onlyErrorsOfItsFilesAreDamage(run: [String], error: String, isDamage: Bool) async {
-        let errors = await EtcdExits(of: "main", runner: Journal(run: run)).errors(within: .seconds(10))
+        let errors = await EtcdExits(of: "main", runner: Journal(run: run)).errors(within: .seconds(10)) ?? []
         #expect(errors == [error, error, error])
         #expect(EtcdExits.damage(in: errors) == (isDamage ? error : nil))
         #expect(EtcdExits.damage(in: Array(errors.prefix(2))) == nil)

@@ -55,6 +55,12 @@ import Testing
         }
     }
 
+    @Test func anAnswerWithoutAHeaderIsNoEmptyResult() async {
+        let gateway = EtcdGateway(http: OneAnswer(200, #"{"message":"busy"}"#), identity: nil)
+        await #expect(throws: EtcdError.self) { _ = try await gateway.leases(at: Self.endpoint) }
+        await #expect(throws: EtcdError.self) { _ = try await gateway.clearStaleLeases(at: Self.endpoint) }
+    }
+
     @Test func whatIsLeftOutIsZeroAndNumbersAreWhole() async throws {
         let body = #"""
             {"header":{"cluster_id":"18446744073709551615","member_id":"9223372036854775808"},"version":"3.4.23",

@@ -110,7 +110,8 @@ public struct BackupTaker: Sendable {
         // If the member stops responding now, its snapshot is still good.
         var asked = commands
         asked.limit = .seconds(60)
-        let data = try? await asked.data(at: status.revision)
+        let data: EtcdCommands.DataStatus?
+        do { data = try await asked.data(at: status.revision) } catch { data = nil }
         let snapshot = SnapshotFile(path: file)
         return SnapshotFacts(
             size: try snapshot.size(),

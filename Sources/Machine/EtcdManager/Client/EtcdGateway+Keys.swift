@@ -143,6 +143,7 @@ private struct RangeAnswer: Decodable {
 }
 
 private struct DeleteAnswer: Decodable {
+    var header: GatewayHeader
     var deleted: GatewayNumber<Int64>?
 }
 

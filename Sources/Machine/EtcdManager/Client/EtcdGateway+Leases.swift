@@ -36,5 +36,6 @@ private struct LeasesAnswer: Decodable {
         init(from decoder: any Decoder) throws { id = try decoder.container(keyedBy: CodingKeys.self).number(.id) }
     }
 
+    var header: GatewayHeader
     var leases: [Lease]?
 }

@@ -58,8 +58,8 @@ public actor EtcdChild {
         let authorities = try await authorities(of: unit)
         if running.unit == unit, running.authorities == authorities { return .running(isCurrent: true) }
         // Without a binary of the declared release, a restart would not help.
-        let canStart = (try? await checkStart(unit)) != nil
-        return .running(isCurrent: !canStart)
+        do { try await checkStart(unit) } catch { return .running(isCurrent: true) }
+        return .running(isCurrent: false)
     }
 
     /// Unlike a unit, a child has no copy of the binary: it starts the installed one.

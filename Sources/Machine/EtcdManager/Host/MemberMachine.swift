@@ -60,8 +60,7 @@ public struct MemberMachine: MemberHost {
     /// Looks at the volume and at etcd, which needs a restart if its volume cannot grow otherwise.
     public func look() async throws -> MemberObservation {
         let observation = MemberObservation(volume: try await lookAtVolume(), process: try await supervisor.process())
-        guard observation.process == .running(isCurrent: true), !pause.wasTried.withLock(\.self),
-            (try? await volume.needsRemount()) == true
+        guard observation.process == .running(isCurrent: true), !pause.wasTried.withLock(\.self), await needsRemount()
         else { return observation }
         return MemberObservation(volume: observation.volume, process: .running(isCurrent: false))
     }
@@ -97,7 +96,7 @@ public struct MemberMachine: MemberHost {
     /// Makes sure that etcd runs as declared, after letting its volume grow.
     public func start(_ start: EtcdStart) async throws {
         try await supervisor.admitRestart()
-        if (try? await volume.needsRemount()) == true {
+        if await needsRemount() {
             let wasTried = pause.wasTried.withLock { wasTried in
                 defer { wasTried = true }
                 return wasTried
@@ -110,6 +109,9 @@ public struct MemberMachine: MemberHost {
         }
         try await supervisor.ensureRunning(start)
     }
+    /// An error is no reason to stop etcd or to delay its start, and growing the volume reports it.
+    private func needsRemount() async -> Bool { do { return try await volume.needsRemount() } catch { return false } }
+
     /// Stops etcd.
     public func stop() async throws { try await supervisor.stop() }
     /// The space on the member's volume.

@@ -88,16 +88,21 @@ extension EtcdAgent {
     /// - Returns: The error, or the full volume that caused it.
     func told(_ error: any Error, _ round: Round) async -> any Error {
         guard var failure = error as? Failure else { return error }
-        if ["etcd-not-running", "disk-full"].contains(failure.code), let room = try? await dependencies.host.room(),
-            room.isFull
+        if ["etcd-not-running", "disk-full"].contains(failure.code),
+            let room = await forHint({ try await dependencies.host.room() }), room.isFull
         {
             failure = trouble(round).full(room, cause: failure)
         }
-        guard failure.kind == .permanent, let held = try? await self.report(of: place.member), var report = held.value,
-            report.machine == place.machine, report.trouble?.code != failure.code
-        else { return failure }
-        report.trouble = AgentFailure(failure)
-        try? await dependencies.registers.write(report, to: .report(of: place.member), replacing: held.version)
+        guard failure.kind == .permanent else { return failure }
+        do {
+            let held = try await self.report(of: place.member)
+            if var report = held.value, report.machine == place.machine, report.trouble?.code != failure.code {
+                report.trouble = AgentFailure(failure)
+                try await dependencies.registers.write(report, to: .report(of: place.member), replacing: held.version)
+            }
+        } catch {
+            // The failure says more, and the next pass adds it.
+        }
         return failure
     }
 

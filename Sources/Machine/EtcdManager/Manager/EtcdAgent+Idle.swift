@@ -12,15 +12,23 @@ extension EtcdAgent {
     ///
     /// It decides nothing, so to the other machines an idle agent is the same as a paused one.
     public mutating func isIdle(_ spec: EtcdSpec) async -> Bool {
+        // The pass reports what cannot be read.
+        do { return try await findsNothingToDo(spec) } catch { return false }
+    }
+
+    private mutating func findsNothingToDo(_ spec: EtcdSpec) async throws -> Bool {
         guard let round = lastRound, round.spec == spec, round.record.operation == nil, warning == nil,
             round.reports[place.member]?.unhealthyPeers == nil, round.reports[place.member]?.isLeaderless == nil,
-            Set(round.record.voters) == Set(spec.members), let found = try? await dependencies.host.look(),
-            found.process == .running(isCurrent: true), report(found, round.record).data == .good,
-            (try? await dependencies.host.resolve(round.reports.mapValues(\.address))) != nil
+            Set(round.record.voters) == Set(spec.members)
         else { return false }
+        let found = try await dependencies.host.look()
+        guard found.process == .running(isCurrent: true), report(found, round.record).data == .good else {
+            return false
+        }
+        try await dependencies.host.resolve(round.reports.mapValues(\.address))
         let view = await view(of: round)
-        let room = try? await dependencies.host.room()
-        let command = try? await dependencies.registers.read(.command)?.value
+        let room = try await dependencies.host.room()
+        let command = try await dependencies.registers.readReplaceable(.command).value
         return view.healthyVoters == round.record.voters && !view.hasUnknownVoters
             && view.statuses.values.allSatisfy(\.errors.isEmpty)
             && watch.look(room, view.statuses[place.member], trouble(round), at: dependencies.now()) == nil

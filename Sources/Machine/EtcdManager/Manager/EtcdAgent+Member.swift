@@ -154,7 +154,7 @@ extension EtcdAgent {
             report.data = .lost
             report.trouble = AgentFailure(trouble(round).damaged(damage))
         } else if observation.isRunning {
-            let room = try? await dependencies.host.room()
+            let room = try await dependencies.host.room()
             report.trouble = watch.look(room, status, trouble(round), exits: exits, at: dependencies.now()).map {
                 AgentFailure($0)
             }

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 
 /// An etcd cluster and this machine's member, as monitoring is told of them.
 package struct EtcdHealth: Sendable {
@@ -24,7 +25,7 @@ extension EtcdAgent {
         return EtcdHealth(
             members: Dictionary(round.spec.members.map { ($0, healthy.contains($0)) }) { $1 },
             hasQuorum: healthy.count >= MembershipView.quorum(of: round.record.voters.count),
-            room: try? await dependencies.host.room(),
+            room: await forHint { try await dependencies.host.room() },
             used: view.statuses[place.member]?.databaseSizeInUse
         )
     }

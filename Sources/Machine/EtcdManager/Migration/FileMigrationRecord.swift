@@ -20,9 +20,9 @@ public struct FileMigrationRecord: MigrationRecord {
     ///
     /// - Throws: ``Failure`` `migration-record-damaged` (permanent).
     public func read() async throws -> MigrationState? {
-        guard try await node.status(of: path) != nil else { return nil }
-        try StoredFormat.check((try? await node.read(path)) ?? [], of: path)
-        guard let state = try? JSONDecoder().decode(MigrationState.self, from: Data(try await node.read(path))) else {
+        guard let bytes = try await node.readIfPresent(path) else { return nil }
+        try StoredFormat.check(bytes, of: path)
+        guard let state = try? JSONDecoder().decode(MigrationState.self, from: Data(bytes)) else {
             throw Failure(
                 .permanent,
                 code: "migration-record-damaged",

@@ -30,8 +30,8 @@ package struct EtcdExits: Sendable {
         self.runner = runner
     }
 
-    /// The error of each run that has failed within a time, oldest first; none if the journal cannot be read.
-    package func errors(within time: Duration) async -> [String] {
+    /// The error of each run that has failed within a time, oldest first; `nil` if the journal cannot be read.
+    package func errors(within time: Duration) async -> [String]? {
         let since = "--since=-\(time.components.seconds + 1)s"
         let command = Command(
             "journalctl",
@@ -39,7 +39,8 @@ package struct EtcdExits: Sendable {
             timeout: .seconds(10),
             outputLimit: 32 << 20
         )
-        guard let text = try? await runner.run(command) else { return [] }
+        let text: String
+        do { text = try await runner.run(command) } catch { return nil }
         var errors: [String] = []
         var run: [Substring] = []
         for line in text.split(separator: "\n").reversed() {

@@ -38,10 +38,11 @@ extension EtcdService {
     /// The first binary of the declared release: the installed one, or the unit's earlier copy.
     func startable() async throws -> Program? {
         for path in [program, unit.binary] {
-            guard let digest = try await digest(of: path),
-                (try? await programs.release(of: path, digest: digest)) == unit.version
-            else { continue }
-            return Program(path: path, digest: digest)
+            guard let digest = try await digest(of: path) else { continue }
+            let release: String
+            // A broken installation must not keep the copy from starting; ``checkInstalled()`` reports it.
+            do { release = try await programs.release(of: path, digest: digest) } catch { continue }
+            if release == unit.version { return Program(path: path, digest: digest) }
         }
         return nil
     }

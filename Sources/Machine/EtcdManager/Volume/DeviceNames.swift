@@ -96,7 +96,8 @@ struct DeviceNames: Sendable {
     private func text(_ name: String, _ file: String) async -> String? {
         let path = sysfs.appending(name).pushing(FilePath(file))
         // A disk that fails or has just been detached must not prevent finding another one.
-        guard let bytes = try? await node.read(path) else { return nil }
+        let bytes: [UInt8]
+        do { bytes = try await node.read(path) } catch { return nil }
         return String(decoding: bytes.dropFirst(file == Self.scsiPage ? 4 : 0).prefix { $0 != 0 }, as: UTF8.self)
             .split(whereSeparator: \.isWhitespace).joined(separator: " ")
     }

@@ -104,9 +104,10 @@ public struct FilesystemPrograms: FilesystemTools {
         }
     }
 
-    /// Whether this process has CAP_SYS_RESOURCE (proc(5)).
+    /// Whether this process has CAP_SYS_RESOURCE (proc(5)); in doubt it has, which costs etcd no restart.
     private static let mayResize: Bool = {
-        let status = (try? String(contentsOfFile: "/proc/self/status", encoding: .utf8)) ?? ""
+        let status: String
+        do { status = try String(contentsOfFile: "/proc/self/status", encoding: .utf8) } catch { return true }
         let line = status.split(separator: "\n").first { $0.hasPrefix("CapEff:") }
         let bits = line?.split(whereSeparator: \.isWhitespace).last.flatMap { UInt64($0, radix: 16) }
         return bits.map { $0 & 1 << 24 != 0 } ?? true

@@ -190,10 +190,11 @@ public struct MemberDisk: Sendable {
 
     private var notePath: FilePath { mounter.mountPoint.appending(Self.claimFile) }
 
-    /// The volume's last owner according to the note on it; `nil` if that cannot be parsed.
+    /// The volume's last owner according to the note on it; `nil` if that cannot be read or parsed.
     private func note() async throws -> VolumeClaims.Holder? {
-        guard try await node.status(of: notePath) != nil else { return nil }
-        guard let bytes = try? await node.read(notePath) else { return nil }
+        let bytes: [UInt8]
+        // Without the note, the volume is only used with its claim in the store, from which the note is written anew.
+        do { bytes = try await node.read(notePath) } catch { return nil }
         try StoredFormat.check(bytes, of: notePath)
         return try? JSONDecoder().decode(VolumeClaims.Holder.self, from: Data(bytes))
     }

@@ -197,7 +197,7 @@ public struct VolumeMounter: Sendable {
         let real = try await resolve(device)
         try await tools.check(real, filesystem: filesystem)
         // Errors are ignored because ``grow(_:)`` reports them, and etcd must not wait.
-        if (try? await needsRemount(device)) == true { try? await tools.growUnmounted(real) }
+        do { if try await needsRemount(device) { try await tools.growUnmounted(real) } } catch {}
         try await node.makeDirectory(mountPoint, attributes: FileAttributes(mode: 0o755, uid: 0, gid: 0))
         try await node.mount(
             MountEntry(source: ByteString(real), path: mountPoint, filesystem: filesystem, options: ["noatime"])
