@@ -125,13 +125,12 @@ package struct AddonReconciler: Sendable {
         guard !set.isPartial, case .failed(let reason, _) = result.outcome, reason.contains("webhook") else {
             return []
         }
-        let dropped = try? await pruner.surplus(
-            among: recorded.filter { $0.kind.hasSuffix("WebhookConfiguration") },
-            rules: []
-        )
+        let webhooks = recorded.filter { $0.kind.hasSuffix("WebhookConfiguration") }
+        let dropped: [ObjectReference]
+        // The add-on's own failure says more than any of these.
+        do { dropped = try await pruner.surplus(among: webhooks, rules: []).map(\.object) } catch { return [] }
         var removed: [ObjectChange] = []
-        for (object, _) in dropped ?? [] {
-            // The add-on's own failure says more.
+        for object in dropped {
             if !isDryRun, (try? await cluster.remove(object)) == nil { continue }
             removed.append(ObjectChange(action: .delete, object: object))
         }

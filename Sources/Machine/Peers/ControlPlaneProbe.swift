@@ -47,16 +47,15 @@ package struct ControlPlaneProbe: Sendable {
         let open = try await PortProbe.open(
             among: members.values.flatMap { address in ports.values.joined().map { .init(address: address, port: $0) } }
         )
-        let serving = await withTaskGroup(of: (String, ControlPlaneSurvey.Service)?.self) { group in
+        let serving = try await withThrowingTaskGroup(of: (String, ControlPlaneSurvey.Service)?.self) { group in
             for (member, address) in members {
                 for (service, numbers) in ports
                 where numbers.allSatisfy({ open.contains(.init(address: address, port: $0)) }) {
-                    // Whatever keeps it from answering, it cannot be counted on.
-                    group.addTask { (try? await serves(service, at: address)) == true ? (member, service) : nil }
+                    group.addTask { try await serves(service, at: address) ? (member, service) : nil }
                 }
             }
             var serving: [String: Set<ControlPlaneSurvey.Service>] = [:]
-            for await case (let member, let service)? in group { serving[member, default: []].insert(service) }
+            for try await case (let member, let service)? in group { serving[member, default: []].insert(service) }
             return serving
         }
         var machines = members.sorted(by: <).map {
@@ -123,10 +122,11 @@ package struct ControlPlaneProbe: Sendable {
         return try await JSONDecoder().decodeBounded(ControlPlaneSurvey.self, from: http.send(request).body)
     }
 
+    /// Whatever keeps a service from answering, it cannot be counted on; a machine that cannot ask it throws.
     private func serves(_ service: ControlPlaneSurvey.Service, at address: String) async throws -> Bool {
         guard case .etcd(let name) = service, let etcd = config.controlPlane?.etcd(name) else {
-            try await client(at: address).healthz()
-            return true
+            let client = try await client(at: address)
+            return (try? await client.healthz()) != nil
         }
         let pki = NodePaths.etcdPKI(of: name)
         var request = HTTPRequest(
@@ -137,8 +137,8 @@ package struct ControlPlaneProbe: Sendable {
         )
         request.body = Array("{}".utf8)
         request.isDirect = true
+        guard let status = try? await JSONValue(parsing: http.send(request).body) else { return false }
         // etcd's gateway leaves out what is zero or false.
-        let status = try await JSONValue(parsing: http.send(request).body)
         return status["leader"]?.string ?? "0" != "0" && status["isLearner"] != .bool(true)
     }
 

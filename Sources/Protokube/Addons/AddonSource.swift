@@ -82,10 +82,10 @@ struct AddonSource: Sendable {
     /// not to a machine. The exception is a generation that moves pods to another address of the API servers: it has to
     /// wait until this machine knows that address.
     ///
-    /// - Throws: ``Failure`` if the store cannot be read and there is no local copy.
+    /// - Throws: ``Failure`` if the local copy cannot be read, or the store cannot and there is no copy.
     func current() async throws -> (set: Set, storeFailure: Failure?) {
         let inputs = try await nodeState.inputs()
-        let cached = await readCache()
+        let cached = try await readCache()
         do {
             let generation = try await clusterState.generation(after: Self.newer(inputs.followed, cached?.followed))
             if let cached, cached.followed == generation.followed, cached.index != nil {
@@ -178,8 +178,8 @@ struct AddonSource: Sendable {
     }
 
     /// The add-ons that ``current()`` has returned last.
-    func readCache() async -> Set? {
-        guard let bytes = try? await nodeState.node.read(Self.cache) else { return nil }
+    func readCache() async throws -> Set? {
+        guard let bytes = try await nodeState.node.readIfPresent(Self.cache) else { return nil }
         return try? JSONDecoder().decode(Set.self, from: Data(bytes))
     }
 

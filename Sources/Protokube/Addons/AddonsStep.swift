@@ -77,7 +77,7 @@ struct AddonsStep: Step {
     }
 
     private func published() async throws -> AddonSource.Set? {
-        guard isEssential else { return await source.readCache() }
+        guard isEssential else { return try await source.readCache() }
         let (set, storeFailure) = try await source.current()
         await follows(set.generation, storeFailure)
         return set

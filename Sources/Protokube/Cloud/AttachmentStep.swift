@@ -47,7 +47,7 @@ struct AttachmentStep: Step {
             [UInt8](try JSONEncoder.sorted(pretty: true).encode(VolumeAnnouncement(volumes: volumes))),
             FilePath(VolumeAnnouncement.path)
         )
-        guard (try? await node.read(path)) != bytes else { return }
+        guard try await node.readIfPresent(path) != bytes else { return }
         try await node.write(bytes, to: path, attributes: FileAttributes(mode: 0o644))
     }
 

@@ -126,7 +126,8 @@ struct InstancesStep: Step {
     private func retireControlPlanes(in store: any StateStore, besides existing: [String]) async throws {
         let endpoints = try APIEndpoints(store: store, layout: layout)
         // Anybody who can write to the store can damage these records, which must not keep workers from being admitted.
-        let gone = (try? await endpoints.records())?.keys.filter { !existing.contains($0) } ?? []
+        let gone =
+            try await unlessDamaged { try await endpoints.records() }?.keys.filter { !existing.contains($0) } ?? []
         for machine in gone { try await endpoints.remove(machine) }
     }
 

@@ -27,7 +27,9 @@ struct GossipStep: Step {
         let inputs = try await nodeState.inputs()
         guard let secret = inputs.gossipSecret, let key = try await nodeState.endpointKeys().first else { return }
         let gossip = Gossip(secret: secret, directory: NodePaths.gossipInbox, node: nodeState.node, runner: runner)
-        let machines = (try? await clusterState.addresses(nodeState)) ?? [:]
+        let machines: [String: String]
+        // Gossip is needed most while the store is down, which other steps report.
+        do { machines = try await clusterState.addresses(nodeState) } catch { machines = [:] }
         var members = try await gossip.members()
         // Machines that cannot read the store do not know a new control plane, so it goes to them.
         let missing = machines.values.filter { !members.contains($0) }

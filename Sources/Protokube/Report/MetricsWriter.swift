@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import EtcdManager
 import Monitoring
 
@@ -14,7 +15,7 @@ struct MetricsWriter: Sendable {
     mutating func pass() async {
         var health = await reporter.health
         for (name, runner) in members { health.etcd[name] = await runner.health() }
-        await file.write(health.samples(of: machine, try? await nodeState.inputs()))
+        await file.write(health.samples(of: machine, forHint { [nodeState] in try await nodeState.inputs() }))
     }
 
     /// Runs until the task is cancelled.

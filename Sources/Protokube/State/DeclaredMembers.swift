@@ -35,8 +35,9 @@ actor DeclaredMembers {
         let now = now()
         if asked.map({ now - $0 >= Self.interval }) ?? true {
             asked = now
-            // On an error, keep the last result and try again later.
-            if let declaration = try? await declaration(after: inputs) { newest = declaration }
+            do { newest = try await declaration(after: inputs) ?? newest } catch {
+                // The last result stays, and the add-ons' step reports a generation that cannot be read.
+            }
         }
         guard let newest, newest.followed.number > inputs.followed.number, let names = newest.members[etcd.name] else {
             return (etcd.members, inputs.followed.number)

@@ -17,12 +17,19 @@ struct SandboxImage: Sendable {
 
     /// The failure to report if kubelet has been running for a while, and the image is still missing.
     func absence() async -> Failure? {
-        guard let kubelet = try? await pods.node.unit(named: "kubelet.service"),
-            pods.uptime() - .microseconds(kubelet.activeSince) >= Self.patience,
-            let name = try? await name(),
-            let present = try? await pods.node.images(in: ContainerRuntime.containerd.rawValue),
-            !present.contains(where: { Self.isReference($0, to: name) })
-        else { return nil }
+        do { return try await look() } catch {
+            pods.log("cannot tell whether containerd has the sandbox image: \(error)")
+            return nil
+        }
+    }
+
+    private func look() async throws -> Failure? {
+        let kubelet = try await pods.node.unit(named: StaticPods.kubelet)
+        guard pods.uptime() - .microseconds(kubelet.activeSince) >= Self.patience, let name = try await name() else {
+            return nil
+        }
+        let present = try await pods.node.images(in: ContainerRuntime.containerd.rawValue)
+        if present.contains(where: { Self.isReference($0, to: name) }) { return nil }
         return Failure(
             .waiting,
             code: "sandbox-image-missing",

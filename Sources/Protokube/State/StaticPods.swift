@@ -64,10 +64,11 @@ struct StaticPods: Sendable {
         return marks[0] == marks[1]
     }
 
-    /// The generation that nodeup has fully applied; `nil` while it is applying one, or after a failure.
+    /// The generation that nodeup has fully applied; `nil` while it applies one, after a failure, or if unknown.
     func appliedGeneration() async -> Int? {
-        let status = try? await AgentStatus(parsing: node.read(NodePaths.nodeupStatus))
-        return status?.phase == .converged ? status?.generation : nil
+        let status: AgentStatus
+        do { status = try await AgentStatus(parsing: node.read(NodePaths.nodeupStatus)) } catch { return nil }
+        return status.phase == .converged ? status.generation : nil
     }
 
     /// Whether nodeup has applied an urgent generation, and waits for its pods.
@@ -115,9 +116,12 @@ struct StaticPods: Sendable {
     ///
     /// - Throws: ``Failure`` `kubelet-starts` (waiting).
     func requireSettledKubelet() async throws {
-        let started = try await node.unit(named: Self.kubelet).activeSince
-        guard uptime() - .microseconds(started) < Self.adoption else { return }
+        if try await isKubeletSettled() { return }
         throw Failure(.waiting, code: "kubelet-starts", "kubelet has only just started")
+    }
+
+    func isKubeletSettled() async throws -> Bool {
+        try await uptime() - .microseconds(node.unit(named: Self.kubelet).activeSince) >= Self.adoption
     }
 
     /// Hands kubelet a pod as it has last worked, so that a newer manifest is tried only in this machine's turn.
@@ -181,7 +185,7 @@ struct StaticPods: Sendable {
 
     /// A manifest; `nil` if there is none or it cannot be parsed, for example while it is being written.
     private func manifest(_ path: FilePath) async throws -> JSONValue? {
-        guard try await node.status(of: path)?.kind == .regular else { return nil }
-        return try? JSONValue(parsing: try await node.read(path))
+        guard let bytes = try await node.readIfPresent(path, onlyRegular: true) else { return nil }
+        return try? JSONValue(parsing: bytes)
     }
 }

@@ -107,7 +107,7 @@ struct ControllerRestartStep: Step {
         let handedOver = try await pods.handoverTime(of: name) ?? .distantPast
         let standing = mustLead ? try await leadership.standing(of: manifest, handedOver: handedOver) : .proven
         // kubelet starts a static pod only after its predecessor has ended, unless it has just started itself.
-        if standing == .standby, try await recovery.hasStarted(name), (try? await pods.requireSettledKubelet()) != nil {
+        if standing == .standby, try await recovery.hasStarted(name), try await pods.isKubeletSettled() {
             try await leadership.release(for: manifest, handedOver: handedOver)
         }
         let pod = try await handedPod(name)

@@ -45,7 +45,11 @@ actor IdleStore: StateStore {
     /// Whether nothing has changed since well before a member's last pass; reads the marker if that is due.
     func isQuiet(since pass: Duration) async -> Bool {
         if marker.map({ now() - $0.read >= Self.pollInterval }) ?? true {
-            let version = try? await ChangeMarker(store: authenticated(open()), layout: layout).version()
+            let version: ObjectVersion?
+            // Without the marker, the members make their passes, which report the store.
+            do { version = try await ChangeMarker(store: authenticated(open()), layout: layout).version() } catch {
+                version = nil
+            }
             if version == nil || version != marker?.version { noteChange() }
             marker = (version, now())
         }

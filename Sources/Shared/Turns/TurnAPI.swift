@@ -93,7 +93,9 @@ package struct AgentTurnAPI: TurnAPI {
         guard path == LeasePath.of(TurnLease.name) else { return .none }
         // A server that does not serve Leases says that there is none.
         for client in try await others() {
-            if let object = try? await client.get(path) { return object }
+            do { if let object = try await client.get(path) { return object } } catch {
+                // A dead control plane must not keep the Lease from being created, which fails if it exists.
+            }
         }
         return .none
     }

@@ -81,7 +81,9 @@ public final class FilterRoute: Route {
         lines.append("-A \(Self.sourceChain) -s \(Self.sourceAddress)/32 ! -o lo -j MASQUERADE")
         for (hook, chain) in [("OUTPUT", Self.chain), ("POSTROUTING", Self.sourceChain)] {
             let check = Command("iptables", ["--wait=5", "-t", "nat", "--check", hook, "-j", chain])
-            if (try? await runner.result(of: check).code) != 0 { lines.append("-I \(hook) -j \(chain)") }
+            // A second jump does no harm, and the next command reports a missing iptables.
+            do { if try await runner.result(of: check).code == 0 { continue } } catch {}
+            lines.append("-I \(hook) -j \(chain)")
         }
         try await run(
             "sh",

@@ -25,7 +25,7 @@ public struct KnownEndpoints: Codable, Sendable, Equatable {
 
     /// Reads what ``save(to:on:)`` has written; a missing or damaged file counts as no knowledge.
     public init(in path: FilePath, on node: any NodeReader) async throws {
-        let bytes = (try? await node.read(path)) ?? []
+        let bytes = try await node.readIfPresent(path) ?? []
         try StoredFormat.check(bytes, of: path)
         self = (try? JSONDecoder().decodeBounded(Self.self, from: bytes)) ?? Self()
         if target.flatMap({ IPv4Address($0) }) == nil { target = nil }

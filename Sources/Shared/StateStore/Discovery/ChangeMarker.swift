@@ -23,9 +23,11 @@ public struct ChangeMarker: Sendable {
 
     /// Announces a change, if any machine is watching; after a failure, machines notice the change later.
     public func touch() async {
-        guard let found = try? await store.read(layout.changeMarker()) else { return }
-        // Whoever has been faster has announced this change too, and must not be overwritten with an earlier stamp.
-        _ = try? await write(when: .version(found.version))
+        do {
+            guard let found = try await store.read(layout.changeMarker()) else { return }
+            // Whoever has been faster has announced this change too, and must not be overwritten with an earlier stamp.
+            _ = try await write(when: .version(found.version))
+        } catch {}
     }
 
     private func write(when condition: WriteCondition) async throws -> ObjectVersion {
