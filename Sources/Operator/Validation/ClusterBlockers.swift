@@ -32,34 +32,28 @@ struct ClusterBlockers {
         let audits: [(String, () async throws -> Findings)] = [
             ("webhooks and admission policies", admission), ("aggregated APIs", aggregatedAPIs), ("quotas", quotas),
         ]
+        var unchecked = UncheckedParts(of: cluster)
         for (subject, audit) in audits {
-            do {
-                let found = try await audit()
-                findings.problems += found.problems
-                findings.warnings += found.warnings
-            } catch let error where !(error is CancellationError) {
-                let reason = CommandFailure.reason(of: error)
-                findings.warnings.append(
-                    .init(kind: "Cluster", name: cluster, message: "\(subject) were not checked: \(reason)")
-                )
-            }
+            guard let found = try await unchecked.checking(subject, audit) else { continue }
+            findings.problems += found.problems
+            findings.warnings += found.warnings
         }
+        findings.problems += unchecked.problems
         return findings
     }
-
-    /// A kind that the server does not have has no objects.
-    private func items(_ path: String) async throws -> [JSONValue] { try await api.get(path)["items"]?.array ?? [] }
 
     private func admission() async throws -> Findings {
         var webhooks: [Webhook] = []
         for kind in Self.webhookKinds {
-            for object in try await items("\(Self.admission)/\(kind.lowercased())s") {
+            for object in try await api.itemsIfServed(at: "\(Self.admission)/\(kind.lowercased())s") {
                 webhooks += (object["webhooks"]?.array ?? []).map {
                     Webhook(kind: kind, configuration: object.objectName, spec: $0)
                 }
             }
         }
-        let bindings = try await items("\(Self.admission)/validatingadmissionpolicybindings").map(\.objectName)
+        let bindings = try await api.itemsIfServed(at: "\(Self.admission)/validatingadmissionpolicybindings").map(
+            \.objectName
+        )
         guard !webhooks.isEmpty || !bindings.isEmpty else { return Findings() }
         var findings = Findings()
         for (what, message) in try await refusals() {
@@ -96,7 +90,9 @@ struct ClusterBlockers {
         }
         var refusals: [(what: String, message: String)] = []
         for (what, path) in paths {
-            do { try await api.merge(patch, into: path + "?dryRun=All&timeout=10s") } catch let error as KubeError {
+            do { try await api.merge(patch, into: path + "?dryRun=All&timeout=10s") } catch let error as KubeError
+                where !Self.isBusy(error)
+            {
                 refusals.append((what, error.message))
             }
         }
@@ -106,13 +102,18 @@ struct ClusterBlockers {
         ]
         do {
             try await api.create(pod, in: "/api/v1/namespaces/kube-system/pods?dryRun=All&timeout=10s")
-        } catch let error as KubeError {
+        } catch let error as KubeError where !Self.isBusy(error) {
             // A policy has every right to deny a pod that nobody has declared.
             if error.message.contains("failed calling webhook") {
                 refusals.append(("pods in kube-system", error.message))
             }
         }
         return refusals
+    }
+
+    /// Whether the server has not tried the write at all.
+    private static func isBusy(_ error: KubeError) -> Bool {
+        [429, 503].contains(error.code) && !error.message.contains("webhook")
     }
 
     /// The name of a Service that has no ready endpoint; `nil` if it has one, or none is named.
@@ -128,7 +129,7 @@ struct ClusterBlockers {
 
     private func aggregatedAPIs() async throws -> Findings {
         var findings = Findings()
-        for service in try await items("/apis/apiregistration.k8s.io/v1/apiservices") {
+        for service in try await api.itemsIfServed(at: "/apis/apiregistration.k8s.io/v1/apiservices") {
             let condition = service["status"]?["conditions"]?.array?.first { $0["type"]?.string == "Available" }
             guard condition?["status"]?.string == "False" else { continue }
             let text =
@@ -141,10 +142,12 @@ struct ClusterBlockers {
 
     private func quotas() async throws -> Findings {
         var findings = Findings()
-        let quotas = try await items("/api/v1/namespaces/kube-system/resourcequotas")
+        let quotas = try await api.items(at: "/api/v1/namespaces/kube-system/resourcequotas")
         guard !quotas.isEmpty else { return findings }
-        let refusals = try await items("/api/v1/namespaces/kube-system/events?fieldSelector=reason%3DFailedCreate")
-            .compactMap { $0["message"]?.string }
+        let refusals = try await api.items(
+            at: "/api/v1/namespaces/kube-system/events?fieldSelector=reason%3DFailedCreate"
+        )
+        .compactMap { $0["message"]?.string }
         for name in quotas.map(\.objectName) {
             let mentions = ["exceeded quota: \(name),", "failed quota: \(name):"]
             guard let refusal = refusals.last(where: { text in mentions.contains { text.contains($0) } }) else {

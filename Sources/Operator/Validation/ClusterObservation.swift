@@ -33,8 +33,8 @@ struct ClusterObservation: Sendable {
     var workloads: SystemWorkloads?
     /// The add-ons; `nil` if the cluster has only the built-in ones, or the API server could not be asked.
     var addons: AddonSurvey?
-    /// Why the add-ons could not be checked.
-    var addonFailure: String?
+    /// The reads that have failed.
+    var unchecked: [ValidationReport.Problem] = []
     /// What the cluster has been asked for, but does not provide.
     var unserved: [ValidationReport.Problem] = []
     /// What the API still shows as it was before a reboot or a restore.
@@ -54,6 +54,8 @@ struct ClusterObservation: Sendable {
     var lacksKeyring = false
     /// The machines' reports.
     var board = StatusBoard()
+    /// Whether a report that the board lacks is known not to exist.
+    var hasAllReports = true
     /// The etcd clusters that have been started.
     var etcdClusters: [EtcdClusterState] = []
     /// The backups of etcd clusters that have been started.
@@ -84,38 +86,17 @@ struct ClusterObservation: Sendable {
         world: any World
     ) async throws -> ClusterObservation {
         var result = ClusterObservation(taken: world.now)
+        var unchecked = UncheckedParts(of: cluster.name)
         result.kopsWorkers = cluster.takeover?.workers ?? []
-        result.board = try await StatusBoard.read(of: cluster.name, in: repository.store)
-        for etcd in cluster.etcdClusters {
-            let place = EtcdPlace(cluster.name, etcd.name, in: repository.store)
-            do {
-                if let backups = try await Backups(of: place, now: world.now) { result.backups.append(backups) }
-            } catch RegisterError.damaged(let path, _) {
-                result.storeFaults.append("\(path) is damaged; if a quorum runs, its machines write it again")
-            }
-        }
-        let faults = try await StoreFaults.find(of: cluster.name, in: repository, beside: result.board, now: world.now)
-        result.storeFaults += faults.map(line)
-        var current: Generation?
-        do {
-            current = try await repository.generations(of: cluster.name).current()
-        } catch GenerationError.notPublished {
-            current = nil
-        } catch {
-            result.noteUnread(error)
-        }
-        if let manifest = current?.manifest {
-            let since = try? Date(manifest.created, strategy: .iso8601)
-            result.generation = (manifest.generation, since ?? result.taken)
-            result.lastChange = manifest.message
-        }
+        let current = try await result.readStore(of: cluster, in: repository, &unchecked)
         do {
             let cloud = try world.cloud(named: cluster.cluster.spec.cloudProvider, for: repository)
             result.machines = try await cloud.inventory(of: cluster.name).machines
-            result.shortages = await GroupShortage.all(of: cluster, among: result.machines, in: cloud)
-        } catch is CancellationError {
-            throw CancellationError()
-        } catch {
+            result.shortages =
+                try await unchecked.checking("the cloud's groups") {
+                    try await GroupShortage.all(of: cluster, among: result.machines, in: cloud)
+                } ?? []
+        } catch let error where !(error is CancellationError) {
             result.cloudFailure = line(of: error)
         }
         let facts = MachineHealth(
@@ -129,60 +110,20 @@ struct ClusterObservation: Sendable {
             do {
                 if let sight = try await EtcdClusterState(of: place, facts) { result.etcdClusters.append(sight) }
             } catch {
-                result.noteUnread(error)
+                try result.noteUnread("the members of etcd \(etcd.name)", error, &unchecked)
             }
         }
         do {
             var api = try await world.kubeAPI(of: cluster, in: repository)
             let silent = try await (api as? LiveKubeAPI)?.withoutSilentAddress()
             if let silent { api = silent.others }
-            result.nodes = try await api.items(at: "/api/v1/nodes", keeping: ObservedFields.node)
+            do { result.nodes = try await api.items(at: "/api/v1/nodes", keeping: ObservedFields.node) } catch {
+                try await api.requireWorking()
+                try unchecked.note("the Nodes", error)
+            }
             result.silentAddress = silent.map { ($0.address, $0.reason) }
-            result.blockers = try await ClusterBlockers(cluster: cluster.name, api: api, nodes: result.nodes ?? [])
-                .find()
-            result.pods = try await api.items(at: "/api/v1/pods", keeping: ObservedFields.pod)
-            let leases = try await api.items(
-                at: "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases",
-                keeping: ObservedFields.lease
-            )
-            result.renewals = renewals(in: leases)
-            for lease in leases {
-                guard case .int(let seconds)? = lease.member(at: "spec.leaseDurationSeconds") else { continue }
-                result.leaseDurations[lease.objectName] = seconds
-            }
-            let builtIn = await SystemWorkloads.builtIn(of: current)
-            result.workloads = try await SystemWorkloads.read(from: api, builtIn: builtIn, nodes: result.nodes)
-            result.unserved = await UnservedObjects(
-                cluster: cluster,
-                api: api,
-                generation: current,
-                nodes: result.nodes ?? [],
-                pods: result.pods,
-                now: result.taken
-            ).warnings()
-            let record = try ClusterLayout(clusterName: cluster.name).etcdRegister(cluster.etcd.name, Slot.record.path)
-            let written = repository.authenticated.witness.stamps[record].map {
-                Date(timeIntervalSince1970: Double($0) / 1000)
-            }
-            result.staleStatuses = try await StaleStatuses(
-                cluster: cluster,
-                observation: result,
-                api: api,
-                etcdChanged: written,
-                clock: world.clock
-            )
-            .problems()
-            if let current, current.manifest.objects[AddonIndex.objectName] != nil {
-                do {
-                    result.addons = try await AddonSurvey(of: current, in: api)
-                } catch {
-                    result.addonFailure = line(of: error)
-                }
-            }
-        } catch is CancellationError {
-            throw CancellationError()
-        } catch {
-            result.nodes = nil
+            try await result.read(api, of: cluster, at: current, in: repository, world, &unchecked)
+        } catch let error where !(error is CancellationError) {
             result.apiFailure = line(of: error)
             do {
                 _ = try await repository.keyringPlace(of: cluster.name).existing()
@@ -190,13 +131,111 @@ struct ClusterObservation: Sendable {
                 result.lacksKeyring = line(of: error) == result.apiFailure
             }
         }
+        result.unchecked = unchecked.problems
         return result
     }
 
-    /// What cannot be read has not been checked; a known fault of the store says more.
-    private mutating func noteUnread(_ error: any Error) {
+    /// Returns the current generation; `nil` if there is none, or it cannot be read.
+    private mutating func readStore(
+        of cluster: ResolvedCluster,
+        in repository: ClusterRepository,
+        _ unchecked: inout UncheckedParts
+    ) async throws -> Generation? {
+        let found = try await unchecked.checking("the machines' reports") {
+            try await StatusBoard.read(of: cluster.name, in: repository.store, isPartial: true)
+        }
+        (board, hasAllReports) = (found ?? board, found?.outages.isEmpty == true)
+        for (key, error) in board.outages.sorted(by: { $0.key < $1.key }) { try unchecked.note(key, error) }
+        for etcd in cluster.etcdClusters {
+            let place = EtcdPlace(cluster.name, etcd.name, in: repository.store)
+            do {
+                if let found = try await Backups(of: place, now: taken) { backups.append(found) }
+            } catch RegisterError.damaged(let path, _) {
+                storeFaults.append("\(path) is damaged; if a quorum runs, its machines write it again")
+            } catch {
+                try unchecked.note("the backups of etcd \(etcd.name)", error)
+            }
+        }
+        let faults = try await StoreFaults.find(of: cluster.name, in: repository, beside: board, now: taken, &unchecked)
+        storeFaults += faults.map(Self.line)
+        do {
+            let current = try await repository.generations(of: cluster.name).current()
+            generation = (current.number, (try? Date(current.manifest.created, strategy: .iso8601)) ?? taken)
+            lastChange = current.manifest.message
+            return current
+        } catch GenerationError.notPublished {
+        } catch {
+            try noteUnread("the current generation", error, &unchecked)
+        }
+        return nil
+    }
+
+    /// Reads all but the Nodes. A check that would take an unread list for an empty one is left out.
+    private mutating func read(
+        _ api: any KubernetesAPI,
+        of cluster: ResolvedCluster,
+        at current: Generation?,
+        in repository: ClusterRepository,
+        _ world: any World,
+        _ unchecked: inout UncheckedParts
+    ) async throws {
+        blockers = try await ClusterBlockers(cluster: cluster.name, api: api, nodes: nodes ?? []).find()
+        let found = try await unchecked.checking("the pods") {
+            try await api.items(at: "/api/v1/pods", keeping: ObservedFields.pod)
+        }
+        pods = found ?? []
+        let leases = try await unchecked.checking("the Leases of Nodes") {
+            try await api.items(at: Self.leases, keeping: ObservedFields.lease)
+        }
+        renewals = Self.renewals(in: leases ?? [])
+        for lease in leases ?? [] {
+            guard case .int(let seconds)? = lease.member(at: "spec.leaseDurationSeconds") else { continue }
+            leaseDurations[lease.objectName] = seconds
+        }
+        var builtIn: Set<SystemWorkloads.Name> = []
+        do { builtIn = try await SystemWorkloads.builtIn(of: current) } catch {
+            try noteUnread("the built-in add-ons", error, &unchecked)
+        }
+        do {
+            workloads = try await SystemWorkloads.read(from: api, builtIn: builtIn, nodes: nodes ?? []) {
+                try unchecked.note("the \($0)s of kube-system", $1)
+            }
+        } catch {
+            try unchecked.note("the pods of kube-system", error)
+        }
+        unserved = try await UnservedObjects(
+            cluster: cluster,
+            api: api,
+            generation: current,
+            nodes: nodes,
+            pods: found,
+            now: taken
+        ).warnings(&unchecked)
+        let record = try ClusterLayout(clusterName: cluster.name).etcdRegister(cluster.etcd.name, Slot.record.path)
+        let written = repository.authenticated.witness.stamps[record].map {
+            Date(timeIntervalSince1970: Double($0) / 1000)
+        }
+        let stale = StaleStatuses(
+            cluster: cluster,
+            observation: self,
+            api: api,
+            etcdChanged: written,
+            clock: world.clock
+        )
+        if nodes != nil {
+            staleStatuses = try await unchecked.checking("the endpoints of Services", stale.problems) ?? []
+        }
+        guard let current, current.manifest.objects[AddonIndex.objectName] != nil else { return }
+        addons = try await unchecked.checking("the add-ons") { try await AddonSurvey(of: current, in: api) }
+    }
+
+    /// What is damaged has not been checked either, but a known fault of the store says more.
+    private mutating func noteUnread(_ subject: String, _ error: any Error, _ unchecked: inout UncheckedParts) throws {
+        if error.isOutage { return try unchecked.note(subject, error) }
         if storeFaults.isEmpty { storeFaults.append(Self.line(of: error)) }
     }
+
+    private static let leases = "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases"
 
     private static func renewals(in leases: [JSONValue]) -> [String: Date] {
         leases.reduce(into: [:]) { renewals, lease in

@@ -63,6 +63,7 @@ extension ClusterValidation {
 
     /// Machines that have joined, but whose agents have never reported.
     private func speechlessMachines() -> [ValidationReport.Problem] {
+        guard observation.hasAllReports else { return [] }
         let stopped = Set(observation.machines.filter { $0.state != "running" }.map(\.name))
         return nodes.filter { !stopped.contains($0.row.name) && !cluster.isLaunchedByKops($0.row.name) }.flatMap {
             node in

@@ -18,7 +18,8 @@ extension ClusterValidation {
             of: controlPlanes.count
         )
         // A backup also brings back the pods of machines that no longer exist.
-        if let outage = workloads.dnsOutage(despite: Set(workloads.pods.compactMap(\.podNode)).subtracting(ready)) {
+        let unready = observation.nodes == nil ? [] : Set(workloads.pods.compactMap(\.podNode)).subtracting(ready)
+        if let outage = workloads.dnsOutage(despite: unready) {
             problems.append(outage)
         } else if let stray = strayReplica, !stray.isGivenUp {
             let fault = "waits for protokube to move \(stray.text) to another node, once all its pods are ready"
@@ -38,10 +39,10 @@ extension ClusterValidation {
 
     /// The DNS replica that has to move next; `nil` too if the cluster's protokube is of a release that moves none.
     private var strayReplica: (text: String, isGivenUp: Bool)? {
-        guard let workloads = observation.workloads, let deployment = workloads.objects[workloads.dns] else {
-            return nil
-        }
-        let placement = DNSPlacement(deployment: deployment, pods: workloads.pods, nodes: observation.nodes ?? [])
+        guard let workloads = observation.workloads, let deployment = workloads.objects[workloads.dns],
+            let nodes = observation.nodes
+        else { return nil }
+        let placement = DNSPlacement(deployment: deployment, pods: workloads.pods, nodes: nodes)
         guard placement.record != nil, let pod = placement.misplaced else { return nil }
         return ("pod \"\(pod.objectName)\" on \(pod.podNode ?? "")", placement.isGivenUp)
     }

@@ -40,7 +40,7 @@ struct ClusterValidation {
             let problems = reasons.map { kind, message in
                 ValidationReport.Problem(kind: kind, name: cluster.name, message: message, needsOperator: true)
             }
-            return ValidationReport(problems: problems)
+            return ValidationReport(problems: problems + observation.unchecked)
         }
         let lost = observation.storeFaults.map { reason in
             ValidationReport.Problem(kind: "Store", name: cluster.name, message: reason)
@@ -50,7 +50,7 @@ struct ClusterValidation {
             apiProblems() + groupProblems() + machineProblems() + nodeProblems() + strangeNodes() + agentProblems()
             + generationProblems() + podProblems() + etcdProblems() + backupProblems() + lost
         problems += healthProblems() + workloadProblems() + versionProblems() + runtimeProblems()
-        problems += observation.staleStatuses
+        problems += observation.staleStatuses + observation.unchecked
         problems += observation.addons?.findings(ofRequired: true) ?? []
         // Whatever else is wrong says more.
         let unfinished = problems.isEmpty ? unfinishedMachines() : []
@@ -99,11 +99,7 @@ struct ClusterValidation {
         if let reason = observation.cloudFailure {
             problems.append(.init(kind: "Cloud", name: cluster.cluster.spec.cloudProvider, message: reason))
         }
-        if let reason = observation.addonFailure {
-            problems.append(
-                .init(kind: "Addon", name: cluster.name, message: "the add-ons cannot be checked: \(reason)")
-            )
-        }
+
         if let reason = observation.apiFailure {
             let fault = observation.lacksKeyring ? "cannot be asked" : "does not answer"
             problems.append(
@@ -176,7 +172,8 @@ struct ClusterValidation {
             } else if joined?.contains(name) == false {
                 let silence =
                     cluster.isLaunchedByKops(name)
-                    ? "kops has launched it, so it has no nodeup" : "it has not reported yet; \(boot)"
+                    ? "kops has launched it, so it has no nodeup"
+                    : observation.hasAllReports ? "it has not reported yet; \(boot)" : boot
                 let says = observation.board.summary(of: name) ?? silence
                 // After a restore from an older backup, only a new start of kubelet registers the node again.
                 let hasConverged = observation.board.report(of: "nodeup", on: name)?.phase == .converged
@@ -185,7 +182,7 @@ struct ClusterValidation {
                     ? "; if this lasts for minutes, run \(running("systemctl restart kubelet.service", on: name))" : ""
                 message = "has not yet joined cluster; \(says)\(restart)"
             } else if joined == nil, machine.role == .controlPlane, !cluster.isLaunchedByKops(name),
-                observation.board.summary(of: name) == nil
+                observation.hasAllReports, observation.board.summary(of: name) == nil
             {
                 message = "has not reported yet; \(boot)"
             } else {

@@ -15,20 +15,18 @@ package struct ExpiryWarning {
     let cluster: String
     let now: Date
 
-    func all(of generation: Generation, in store: any StateStore) async -> [String] {
+    func all(of generation: Generation) -> [String] {
+        ofGeneration(expiring: generation.manifest.expires)
+            + ofSigningKey(expiring: generation.manifest.trust.signingEnd)
+    }
+
+    func ofAuthority(_ name: String, in store: any StateStore) async throws -> [String] {
         let usage = KeysetUsage(store: store, layout: ClusterLayout(clusterName: cluster))
-        var lines = ofGeneration(expiring: generation.manifest.expires)
-        lines += ofSigningKey(expiring: generation.manifest.trust.signingEnd)
-        for name in KeysetName.controlPlane {
-            do {
-                lines += try await usage.publicPart(of: name).map { ofAuthority(name, expiring: $0.end) } ?? []
-            } catch {
-                lines.append(
-                    "the expiry of \(name) was not checked: \(CommandFailure.reason(of: error))"
-                )
-            }
+        do {
+            return try await usage.publicPart(of: name).map { ofAuthority(name, expiring: $0.end) } ?? []
+        } catch let error where !error.isOutage {
+            return ["the expiry of \(name) was not checked: \(CommandFailure.reason(of: error))"]
         }
-        return lines
     }
 
     func ofSigningKey(expiring end: Date?) -> [String] {

@@ -13,7 +13,7 @@ struct LostVolumes {
     let pods: [JSONValue]
 
     func warnings() async throws -> [ValidationReport.Problem] {
-        let volumes = try await items("/api/v1/persistentvolumes").filter {
+        let volumes = try await api.items(at: "/api/v1/persistentvolumes").filter {
             $0["status"]?["phase"] == "Bound" && Self.path(of: $0) != nil
         }
         guard !volumes.isEmpty else { return [] }
@@ -39,7 +39,7 @@ struct LostVolumes {
         func name(_ object: JSONValue?) -> [String?] { [object?["namespace"]?.string, object?["name"]?.string] }
         let waiting = Set(pods.filter { $0.isLivePod && !$0.isReady }.map { name($0["metadata"]) })
         guard !waiting.isEmpty else { return [] }
-        return try await items("/api/v1/events?fieldSelector=reason%3DFailedMount")
+        return try await api.items(at: "/api/v1/events?fieldSelector=reason%3DFailedMount")
             .filter { waiting.contains(name($0["involvedObject"])) }.compactMap { $0["message"]?.string }
     }
 
@@ -51,8 +51,6 @@ struct LostVolumes {
             + " \(claim) --namespace \(namespace) --wait=false, delete its pods, and apply the claim again"
         return .init(kind: "PersistentVolumeClaim", name: "\(namespace)/\(claim)", message: message)
     }
-
-    private func items(_ path: String) async throws -> [JSONValue] { try await api.get(path)["items"]?.array ?? [] }
 
     private static func path(of volume: JSONValue) -> String? {
         (volume.member(at: "spec.local.path") ?? volume.member(at: "spec.hostPath.path"))?.string

@@ -61,7 +61,9 @@ struct RollbackAudit {
         } else if try await !isLost(key, sighting, beside: read) {
             // Somebody has deleted it, so this version must not come back.
             let removal = Sightings.Sighting(stamp: sighting.stamp + 1, isRemoved: true)
-            return (["spec", "private"].contains(key.parts[1]) ? removal : nil, nil)
+            if ["spec", "private"].contains(key.parts[1]) { return (removal, nil) }
+            // The machine or the backup that it belongs to may only have been overlooked.
+            return (observation.cloudFailure == nil && observation.unchecked.isEmpty ? nil : sighting, nil)
         }
         let missed = sighting.missed ?? observation.taken
         var kept = sighting

@@ -34,7 +34,7 @@ package struct StoreAudit {
             if repository.keyringPlace(of: cluster.name).own != nil {
                 isExposed = try await store.read(layout.keyring()) != nil
             }
-        } catch let error where !(error is CancellationError) {
+        } catch let error where !error.isOutage {
             lines.append(Self.unchecked("a copy of the keyring in the store", error))
         }
         if isExposed {
@@ -77,22 +77,30 @@ package struct StoreAudit {
             (history, historyError) = try await repository.generations(of: cluster.name).readableHistory(limit: depth)
         } catch let error where !(error is CancellationError) {
             // What is wrong with the current generation is among the store's faults.
-            if observation.storeFaults.isEmpty { unchecked.append(Self.unchecked("the store", error)) }
+            if observation.storeFaults.isEmpty || error.isOutage {
+                unchecked.append(Self.unchecked("the store", error))
+            }
             return (unchecked, [])
         }
         guard let current = history.first, current.manifest.objects[AssetLock.objectName] != nil else {
             return ([], [])
         }
-        let expiring = await ExpiryWarning(cluster: cluster.name, now: observation.taken).all(of: current, in: store)
-        guard let keyring = try await repository.keyringPlace(of: cluster.name).available() else {
-            return (
-                [], ["the keyring is not at hand, so nothing was checked for forgeries; pass --keyring FILE"] + expiring
-            )
+        let expiry = ExpiryWarning(cluster: cluster.name, now: observation.taken)
+        var expiring = expiry.all(of: current)
+        for name in KeysetName.controlPlane {
+            expiring += try await checking("the expiry of \(name)") { try await expiry.ofAuthority(name, in: store) }
         }
+        var keyring: Keyring?
+        let absence = try await checking("the keyring") {
+            keyring = try await repository.keyringPlace(of: cluster.name).available()
+            return ["the keyring is not at hand, so nothing was checked for forgeries; pass --keyring FILE"]
+        }
+        guard let keyring else { return (unchecked, absence + expiring) }
         var warnings = try await checking("the keyring", weaknesses)
         warnings += try await checking("the encryption of Secrets") { try await plainSecrets(in: current) }
         warnings += try await checking("the list of objects", missing)
-        warnings += try await checking("the keysets") { try await certificates() + trust(current) }
+        warnings += try await checking("the keysets", certificates)
+        warnings += try await checking("the trusted keys") { try await trust(current) }
         warnings += try await checking("the API servers' addresses") {
             try await EndpointAudit(cluster: cluster.name, repository: repository).findings(beside: observation)
         }
@@ -104,7 +112,13 @@ package struct StoreAudit {
             }
         }
         warnings += try await checking("the tickets") { try await cluster.launcher.audit(cluster, in: store) }
-        var damage = try await damage(in: history, endedBy: historyError)
+        var damage: [String] = []
+        for generation in history.dropFirst() {
+            damage += try await checking("generation \(generation.number)") { try await self.damage(in: generation) }
+        }
+        damage += try await checking("the history before generation \(history[history.count - 1].number)") {
+            try end(of: history, after: historyError)
+        }
         damage += try await checking("the stored agents") { try await damagedAgents(of: current) }
         warnings += try await checking("the recovery copy") { try await recoveryCopy(of: current) }
         if isWhole {
@@ -254,25 +268,23 @@ package struct StoreAudit {
         return ["\(try layout.trust()) does not list the keys of generation \(current.number); run \(update)"]
     }
 
-    private func damage(in history: [Generation], endedBy error: (any Error)?) async throws -> [String] {
-        var lines: [String] = []
-        for generation in history.dropFirst() {
-            do {
-                _ = try await generation.objects()
-            } catch let error as GenerationError {
-                lines.append("\(error); machines no longer need it, but a revert may")
-            } catch let error where !(error is CancellationError) {
-                lines.append(Self.unchecked("generation \(generation.number)", error))
-            }
+    private func damage(in generation: Generation) async throws -> [String] {
+        do {
+            _ = try await generation.objects()
+            return []
+        } catch let error as GenerationError {
+            return ["\(error); machines no longer need it, but a revert may"]
+        } catch let error where !error.isOutage {
+            return [Self.unchecked("generation \(generation.number)", error)]
         }
-        if let error, let last = history.last {
-            lines.append(Self.unchecked("the history before generation \(last.number)", error))
-        } else if history.count < depth, let last = history.last, last.manifest.parent != nil {
-            lines.append(
-                "the manifest before generation \(last.number) is missing or altered, so the history ends there"
-            )
-        }
-        return lines
+    }
+
+    private func end(of history: [Generation], after error: (any Error)?) throws -> [String] {
+        guard let last = history.last else { return [] }
+        if let error, error.isOutage { throw error }
+        if let error { return [Self.unchecked("the history before generation \(last.number)", error)] }
+        guard history.count < depth, last.manifest.parent != nil else { return [] }
+        return ["the manifest before generation \(last.number) is missing or altered, so the history ends there"]
     }
 
     private func audit(of etcdCluster: String) -> EtcdAudit {
@@ -293,7 +305,7 @@ package struct StoreAudit {
             try await repository.changeSightings(of: cluster.name) { $0.markers[store.url] = known }
             guard known != digest else { return [] }
             return ["\(StoreMarker.name) has changed, so it may not describe this store; delete it, and run \(update)"]
-        } catch let error as StoreError {
+        } catch let error as StoreError where !error.isOutage {
             return ["\(error); delete what is left of it, and run \(update)"]
         }
     }

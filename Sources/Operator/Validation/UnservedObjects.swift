@@ -19,28 +19,19 @@ struct UnservedObjects {
     let cluster: ResolvedCluster
     let api: any KubernetesAPI
     let generation: Generation?
-    var nodes: [JSONValue] = []
-    let pods: [JSONValue]
+    /// Like the pods, `nil` if they could not be read.
+    var nodes: [JSONValue]? = []
+    let pods: [JSONValue]?
     let now: Date
 
-    /// A list that cannot be had says nothing about the cluster's health.
-    func warnings() async -> [ValidationReport.Problem] {
-        do {
-            return try await policies() + loadBalancers() + claims()
-                + LostVolumes(api: api, nodes: nodes, pods: pods).warnings()
-        } catch {
-            let reason = CommandFailure.reason(of: error)
-            return [
-                .init(
-                    kind: "Cluster",
-                    name: cluster.name,
-                    message: "policies, Services and claims were not checked: \(reason)"
-                )
-            ]
-        }
+    func warnings(_ unchecked: inout UncheckedParts) async throws -> [ValidationReport.Problem] {
+        var warnings = try await unchecked.checking("the NetworkPolicies", policies) ?? []
+        warnings += try await unchecked.checking("the Services", loadBalancers) ?? []
+        warnings += try await unchecked.checking("the PersistentVolumeClaims", claims) ?? []
+        guard let nodes else { return warnings }
+        let volumes = LostVolumes(api: api, nodes: nodes, pods: pods ?? [])
+        return try await warnings + (unchecked.checking("the PersistentVolumes", volumes.warnings) ?? [])
     }
-
-    private func items(_ path: String) async throws -> [JSONValue] { try await api.get(path)["items"]?.array ?? [] }
 
     private func provider(of capability: Capability) -> String? {
         Catalogue.standard.provider(of: capability, in: cluster) { name in
@@ -69,8 +60,8 @@ struct UnservedObjects {
     }
 
     private func policies() async throws -> [ValidationReport.Problem] {
-        let policies = try await items("/apis/networking.k8s.io/v1/networkpolicies")
-        guard !policies.isEmpty, provider(of: .policies) == nil else { return [] }
+        let policies = try await api.itemsIfServed(at: "/apis/networking.k8s.io/v1/networkpolicies")
+        guard let pods, !policies.isEmpty, provider(of: .policies) == nil else { return [] }
         let network = Catalogue.standard.addons(of: cluster) { _ in false }.first(where: \.isPodNetwork)
         // Nothing is known about a pod network of the operator's own.
         guard network != nil || cluster.network.hasExternalCNI != true else { return [] }
@@ -92,7 +83,7 @@ struct UnservedObjects {
     }
 
     private func loadBalancers() async throws -> [ValidationReport.Problem] {
-        let all = try await items("/api/v1/services").filter { $0["spec"]?["type"] == "LoadBalancer" }
+        let all = try await api.items(at: "/api/v1/services").filter { $0["spec"]?["type"] == "LoadBalancer" }
         let waiting = all.filter { $0.member(at: "status.loadBalancer.ingress")?.array?.isEmpty != false }
         guard !waiting.isEmpty else { return [] }
         let isServed = waiting.count < all.count || provider(of: .loadBalancers) != nil
@@ -116,9 +107,11 @@ struct UnservedObjects {
     }
 
     private func claims() async throws -> [ValidationReport.Problem] {
-        let waiting = try await items("/api/v1/persistentvolumeclaims").filter { $0["status"]?["phase"] == "Pending" }
+        let waiting = try await api.items(at: "/api/v1/persistentvolumeclaims").filter {
+            $0["status"]?["phase"] == "Pending"
+        }
         guard !waiting.isEmpty else { return [] }
-        let classes = try await items(StorageClasses.collection).map(\.objectName)
+        let classes = try await api.items(at: StorageClasses.collection).map(\.objectName)
         let isOrphan = { (claim: JSONValue) in !classes.contains(claim["spec"]?["storageClassName"]?.string ?? "") }
         let choice = classes.isEmpty ? [] : ["name one of \(classes.joined(separator: ", "))"]
         let remedies = choice + (provider(of: .claims) == nil || classes.isEmpty ? [remedy(.claims)] : [])

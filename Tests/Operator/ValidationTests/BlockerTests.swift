@@ -71,9 +71,8 @@ import Testing
         kube["events"] = [["metadata": metadata, "reason": "FailedCreate", "message": message]]
         #expect(try await find(in: kube).warnings.map(\.name) == ["policy", "v1.x", "q"])
         #expect(try await find(in: kube).problems == [])
-        #expect(
-            try await find(in: kube, forbidden: "admissionregistration").warnings.map(\.name) == ["c", "v1.x", "q"]
-        )
+        let partial = try await find(in: kube, forbidden: "admissionregistration")
+        #expect(partial.problems.map(\.name) == ["c"] && partial.warnings.map(\.name) == ["v1.x", "q"])
     }
 
     @Test(arguments: ["10.0.0.254", "10.0.0.253"]) func theKubeconfigsAddressIsTriedByItself(

@@ -64,7 +64,7 @@ import Testing
         system.pods["kube-proxy-nodes-1"] = nil
         bench.kube.system = system
         let generation = try await bench.repository.generations(of: "demo.example.com").current()
-        let builtIn = await SystemWorkloads.builtIn(of: generation)
+        let builtIn = try await SystemWorkloads.builtIn(of: generation)
         let workloads = try await SystemWorkloads.read(from: bench.kube, builtIn: builtIn)
         let messages = workloads.absences(on: Self.nodes).map(\.message)
         #expect(messages.count == 1 && messages[0].hasPrefix("DaemonSet \"kube-proxy\" has no pod on nodes-1;"))

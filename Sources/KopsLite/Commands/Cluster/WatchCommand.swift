@@ -3,6 +3,7 @@ import ArgumentParser
 import Clouds
 import ClusterAPI
 import ClusterState
+import Core
 import Machines
 import StateStore
 
@@ -38,20 +39,28 @@ struct WatchClusterCommand: ContextCommand {
         let cluster = try await ClusterResolver(in: repository).resolvedToInspect(
             try target.name(in: context)
         )
-        let cloud = try? context.world.cloud(named: cluster.cluster.spec.cloudProvider, for: repository)
+        let cloud = Result { try context.world.cloud(named: cluster.cluster.spec.cloudProvider, for: repository) }
         var screen = WatchScreen(console: context.console)
         var elapsed = context.world.stopwatch()
         var watch = ChangeWatch()
+        var outage: String?
         while true {
             let board = try await StatusBoard.read(of: cluster.name, in: repository.store)
             // Machines report an untrusted head themselves.
-            let head = try? await repository.generations(of: cluster.name).head()?.head.generation ?? 0
-            let launched = try? await cloud?.inventory(of: cluster.name).machines
-            let shortages = await GroupShortage.all(
-                of: cluster,
-                among: launched ?? [],
-                in: launched == nil ? nil : cloud
-            )
+            let head = try await unlessDamaged {
+                try await repository.generations(of: cluster.name).head()?.head.generation ?? 0
+            }
+            var (launched, shortages): ([CloudInventory.Machine]?, [GroupShortage]) = (nil, [])
+            do {
+                launched = try await cloud.get().inventory(of: cluster.name).machines
+                shortages = try await GroupShortage.all(of: cluster, among: launched ?? [], in: cloud.get())
+                outage = nil
+            } catch {
+                // An outage is waited for; whoever has no access to the cloud goes by the reports.
+                let reason = (error as? Failure)?.kind == .transient ? CommandFailure.reason(of: error) : nil
+                if let reason, outage == nil { context.console.note("warning: the cloud does not answer: \(reason)") }
+                outage = reason
+            }
             let view = WatchView(
                 cluster: cluster,
                 board: board,
@@ -63,7 +72,7 @@ struct WatchClusterCommand: ContextCommand {
             let change = FollowProgress(cluster: cluster, head: head ?? 0, board: board).change
             screen.show(view, summary: change.summary)
             if untilConverged, watch.isMoving(change, at: context.world.now) { elapsed = context.world.stopwatch() }
-            if once || (untilConverged && view.isConverged && head != nil) { return }
+            if once || (untilConverged && view.isConverged && head != nil && outage == nil) { return }
             let left = timeout.map { $0.duration - elapsed() } ?? .seconds(1)
             guard left > .zero else { throw timedOut(view, of: cluster.name) }
             try await context.world.clock.sleep(for: min(.seconds(1), left))

@@ -98,8 +98,10 @@ package struct FollowProgress: Sendable {
             board.report(of: "nodeup", on: machine.name)?.generation.map { (machine, $0) }
         }.filter { $0.1 < head }
         // In a view, the machines of a group share one read of its configuration.
-        guard !running.isEmpty, let view = try? await repository.pinned(cluster.name),
-            let history = try? await view.generations(of: cluster.name).history(limit: 20),
+        guard !running.isEmpty,
+            let history = await forHint({
+                try await repository.pinned(cluster.name).generations(of: cluster.name).history(limit: 20)
+            }),
             let current = history.first
         else { return [:] }
         var disruptions: [String: AgentFailure] = [:]
@@ -107,8 +109,8 @@ package struct FollowProgress: Sendable {
             let name = "nodes/\(machine.group).json"
             let architecture = board.report(of: "nodeup", on: machine.name)?.architecture
             guard let generation = history.first(where: { $0.number == number }),
-                let old = try? await NodeConfig(name, in: generation),
-                let new = try? await NodeConfig(name, in: current),
+                let old = await forHint({ try await NodeConfig(name, in: generation) }),
+                let new = await forHint({ try await NodeConfig(name, in: current) }),
                 let change = DisruptiveChange(from: old.narrowed(to: architecture), to: new.narrowed(to: architecture))
             else { continue }
             if current.manifest.urgency != nil, change.yieldsToUrgency(from: old, to: new) { continue }

@@ -9,6 +9,8 @@ package struct StatusBoard: Sendable, Equatable {
     package var reports: [AgentStatus] { didSet { byMachine = Dictionary(grouping: reports, by: \.instance) } }
     /// The keys of unreadable reports, sorted.
     package var damaged: [String]
+    /// Why the store has not answered for a report, by its key; only a partial read has any.
+    package private(set) var outages: [String: StoreError] = [:]
     private var byMachine: [String: [AgentStatus]]
 
     package init(reports: [AgentStatus] = [], damaged: [String] = []) {
@@ -23,17 +25,20 @@ package struct StatusBoard: Sendable, Equatable {
         of cluster: String,
         in store: any StateStore,
         machine: String? = nil,
-        withSpans: Bool = false
+        withSpans: Bool = false,
+        isPartial: Bool = false
     ) async throws -> StatusBoard {
         let layout = ClusterLayout(clusterName: cluster)
         let keys = try await store.list(machine.map(layout.statuses(on:)) ?? layout.statuses())
             .filter { $0.parts.last?.hasSuffix(".json") == true && $0.parts.last != DriftBoard.name }
             .filter(MachineReport.isPlace)
-        let batch = try await ReportBatch.read(keys, in: store, withSpans: withSpans)
+        let batch = try await ReportBatch.read(keys, in: store, withSpans: withSpans, isPartial: isPartial)
         // If no report can be read, the reader's own access is the likelier cause.
         if let refusal = batch.refusal, batch.reports.isEmpty { throw StoreError.refused(refusal) }
         let reports = batch.reports.sorted { ($0.instance, $0.agent) < ($1.instance, $1.agent) }
-        return StatusBoard(reports: reports, damaged: batch.damaged)
+        var board = StatusBoard(reports: reports, damaged: batch.damaged)
+        board.outages = batch.outages
+        return board
     }
 
     /// The machine's most important report: a failure, or else the one that is furthest from converged.
@@ -76,6 +81,7 @@ package struct StatusBoard: Sendable, Equatable {
 private struct ReportBatch: Sendable {
     var reports: [AgentStatus] = []
     var damaged: [String] = []
+    var outages: [String: StoreError] = [:]
     /// The last refusal of the store.
     var refusal: StoreRefusal?
 
@@ -88,17 +94,16 @@ private struct ReportBatch: Sendable {
     static func read(
         _ keys: [StoreKey],
         in store: any StateStore,
-        withSpans: Bool
+        withSpans: Bool,
+        isPartial: Bool
     ) async throws -> ReportBatch {
-        guard keys.count > least else {
-            return try await readInOrder(keys, in: store, withSpans: withSpans)
-        }
+        guard keys.count > least else { return try await readInOrder(keys, in: store, withSpans, isPartial) }
         let size = max(least, (keys.count + width - 1) / width)
         return try await withThrowingTaskGroup(of: (Int, ReportBatch).self, returning: ReportBatch.self) { group in
             for first in stride(from: 0, to: keys.count, by: size) {
                 let share = Array(keys[first...].prefix(size))
                 group.addTask {
-                    (first, try await ReportBatch.readInOrder(share, in: store, withSpans: withSpans))
+                    (first, try await ReportBatch.readInOrder(share, in: store, withSpans, isPartial))
                 }
             }
             var batches: [(Int, ReportBatch)] = []
@@ -107,6 +112,7 @@ private struct ReportBatch: Sendable {
             for (_, batch) in batches.sorted(by: { $0.0 < $1.0 }) {
                 all.reports += batch.reports
                 all.damaged += batch.damaged
+                all.outages.merge(batch.outages) { $1 }
                 all.refusal = batch.refusal ?? all.refusal
             }
             return all
@@ -116,7 +122,8 @@ private struct ReportBatch: Sendable {
     private static func readInOrder(
         _ keys: [StoreKey],
         in store: any StateStore,
-        withSpans: Bool
+        _ withSpans: Bool,
+        _ isPartial: Bool
     ) async throws -> ReportBatch {
         var batch = ReportBatch()
         for key in keys {
@@ -125,6 +132,9 @@ private struct ReportBatch: Sendable {
                 // A worker can archive its report, or encrypt it with a key of its own.
                 batch.refusal = reason
                 batch.damaged.append(key.description)
+                continue
+            } catch let error as StoreError where isPartial {
+                batch.outages[key.description] = error
                 continue
             }
             guard let object = found else { continue }

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+package import ClusterAPI
 package import Core
 import FoundationEssentials
 import HTTP
@@ -63,7 +64,9 @@ extension KubernetesAPI {
     /// Some fields of each item of a list; decoding all of a long list takes longer than fetching it.
     ///
     /// Other clients lose the same fields, so that reading one that the mask lacks also fails with a fake server.
-    package func items(at path: String, keeping fields: FieldMask) async throws -> [JSONValue] {
+    ///
+    /// - Throws: `KubeError`, also if the answer is no list; its code is 404 if the server has no such path.
+    package func items(at path: String, keeping fields: FieldMask = .all) async throws -> [JSONValue] {
         let mask: FieldMask = ["items": fields]
         let list: JSONValue
         if let live = self as? LiveKubeAPI {
@@ -72,11 +75,50 @@ extension KubernetesAPI {
             let bytes = try await get(path).encoded(pretty: false)
             list = try mask.parse(bytes)
         }
-        return list["items"]?.array ?? []
+        // A kubelet writes an empty list as null.
+        if let items = list["items"]?.array ?? (list.object?["items"] == .some(.null) ? [] : nil) { return items }
+        let code = list == .null ? 404 : 200
+        throw KubeError(code: code, reason: "BadAnswer", message: "GET \(path): the answer is not a list")
     }
+
+    /// The objects of a kind that not every server has.
+    package func itemsIfServed(at path: String) async throws -> [JSONValue] {
+        do { return try await items(at: path) } catch let error as KubeError where error.code == 404 { return [] }
+    }
+
+    /// Throws unless the server reads from etcd, which tells one that is down from one that refuses a request.
+    package func requireWorking() async throws { _ = try await get("/api/v1/namespaces/kube-system") }
 }
 
 extension World {
+    /// A list for a plan; `nil` if the API server is down, since the update may be what mends it.
+    ///
+    /// A brief fault is waited out. What a working or throttling server refuses is an error, as is a failure of the
+    /// store or the cloud on the way to it.
+    package func itemsUnlessDown(
+        at path: String,
+        of cluster: ResolvedCluster,
+        in repository: ClusterRepository
+    ) async throws -> [JSONValue]? {
+        let elapsed = stopwatch()
+        while true {
+            var isWorking = false
+            do {
+                let api = try await kubeAPI(of: cluster, in: repository)
+                try await api.requireWorking()
+                isWorking = true
+                return try await api.items(at: path)
+            } catch let error
+                where (error is FetchError || (error as? KubeError)?.isTransient == true) && elapsed() < .seconds(3)
+            {
+                try await clock.sleep(for: .seconds(1))
+            } catch let error where !isWorking && (error as? KubeError)?.code != 429 {
+                if error.isOutage || (error as? Failure)?.kind == .transient { throw error }
+                return nil
+            }
+        }
+    }
+
     /// The API server of a kubeconfig's current context, accessed as the user of that context.
     package func kubeAPI(kubeconfig path: String, context: String? = nil) async throws -> any KubernetesAPI {
         let file = FilePath(FileManager.default.currentDirectoryPath).pushing(FilePath(path))

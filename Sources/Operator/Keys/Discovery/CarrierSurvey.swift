@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package import ClusterAPI
 package import ClusterState
+import Core
 import Discovery
 import StateStore
 
@@ -13,6 +14,8 @@ package struct CarrierSurvey {
         package let addresses: [String]
         /// Why it is stale or cannot be believed; `nil` if it agrees.
         package let problem: String?
+        /// Whether the carrier has not answered.
+        var isUnread = false
     }
 
     package private(set) var rows: [Row] = []
@@ -31,18 +34,23 @@ package struct CarrierSurvey {
         rows += try await Self.mirrors(of: cluster, reports: reports, in: repository, world)
     }
 
-    /// One line for each stale carrier besides the store.
-    package static func warnings(
-        of cluster: ResolvedCluster,
+    /// Adds a warning for each stale carrier besides the store, and a problem for one that cannot be read.
+    package static func check(
+        _ cluster: ResolvedCluster,
         reports: [AgentStatus],
         in repository: ClusterRepository,
-        _ world: any World
-    ) async throws -> [ValidationReport.Problem] {
-        try await mirrors(of: cluster, reports: reports, in: repository, world).compactMap { row in
+        _ world: any World,
+        for report: inout ValidationReport
+    ) async throws {
+        for row in try await mirrors(of: cluster, reports: reports, in: repository, world) {
+            guard let problem = row.problem else { continue }
             let says = row.addresses.isEmpty ? "" : " has \(row.addresses.joined(separator: ", ")), but"
-            return row.problem.map {
-                .init(kind: "Discovery", name: row.name, message: "\(row.carrier) for \(row.name)\(says) \($0)")
-            }
+            let finding = ValidationReport.Problem(
+                kind: "Discovery",
+                name: row.name,
+                message: "\(row.carrier) for \(row.name)\(says) \(problem)"
+            )
+            if row.isUnread { report.problems.append(finding) } else { report.warnings.append(finding) }
         }
     }
 
@@ -53,9 +61,9 @@ package struct CarrierSurvey {
         _ world: any World
     ) async throws -> [Row] {
         let listeners = reports.filter { $0.agent == "protokube" && $0.gossiped != nil }
-        guard !listeners.isEmpty || cluster.maintainedZone != nil,
-            let signed = try? await PublishedEndpoints(of: cluster.name, in: repository).signed, !signed.isEmpty
-        else { return [] }
+        guard !listeners.isEmpty || cluster.maintainedZone != nil else { return [] }
+        let endpoints = try await unlessDamaged { try await PublishedEndpoints(of: cluster.name, in: repository) }
+        guard let signed = endpoints?.signed, !signed.isEmpty else { return [] }
         let addresses = signed.values.map(\.address)
         let heard = listeners.filter { signed[$0.instance] != nil }.map {
             row("gossip", $0.instance, Array(($0.gossiped ?? [:]).values), addresses)
@@ -97,7 +105,8 @@ package struct CarrierSurvey {
                     carrier: "dns",
                     name: zone.names.zone,
                     addresses: [],
-                    problem: "cannot be read: \(CommandFailure.reason(of: error))"
+                    problem: "cannot be read: \(CommandFailure.reason(of: error))",
+                    isUnread: true
                 )
             ]
         }

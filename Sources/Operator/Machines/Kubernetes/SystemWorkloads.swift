@@ -28,16 +28,13 @@ package struct SystemWorkloads: Sendable {
 
     package var dns: Name { builtIn.first(where: \.isDNS) ?? Name(kind: "Deployment", name: DNSPlacement.names[0]) }
 
-    /// The workloads of the built-in add-ons in a generation; only DNS, which every cluster has, if it cannot be read.
-    package static func builtIn(of generation: Generation?) async -> Set<Name> {
+    /// The workloads of the built-in add-ons in a generation; without one, only DNS, which every cluster has.
+    package static func builtIn(of generation: Generation?) async throws -> Set<Name> {
         guard let generation else { return [SystemWorkloads(builtIn: []).dns] }
         var names: Set<Name> = []
         for key in generation.manifest.objects.keys
         where AddonIndex.key(of: key).map(Addon.Origin.split)?.origin == .builtIn {
-            guard let bytes = try? await generation.object(named: key), let list = try? JSONValue(parsing: bytes) else {
-                continue
-            }
-            for object in list.array ?? [] {
+            for object in try JSONValue(parsing: await generation.object(named: key)).array ?? [] {
                 guard let kind = object["kind"]?.string, kind == "Deployment" || kind == "DaemonSet" else { continue }
                 names.insert(Name(kind: kind, name: object.objectName))
             }
@@ -48,16 +45,23 @@ package struct SystemWorkloads: Sendable {
     }
 
     /// Asks the API server, and for the nodes only if the caller has not listed them.
+    ///
+    /// A kind whose list fails is left out, unless `failed` throws.
     package static func read(
         from api: any KubernetesAPI,
         builtIn: Set<Name>,
-        nodes: [JSONValue]? = nil
+        nodes: [JSONValue]? = nil,
+        failed: (_ kind: String, any Error) throws -> Void = { throw $1 }
     ) async throws -> SystemWorkloads {
         var result = SystemWorkloads(builtIn: builtIn)
         for (kind, plural) in [("Deployment", "deployments"), ("DaemonSet", "daemonsets")] {
-            let list = try await api.get("/apis/apps/v1/namespaces/kube-system/\(plural)")
-            for object in list["items"]?.array ?? [] {
-                result.objects[Name(kind: kind, name: object.objectName)] = object
+            do {
+                for object in try await api.items(at: "/apis/apps/v1/namespaces/kube-system/\(plural)") {
+                    result.objects[Name(kind: kind, name: object.objectName)] = object
+                }
+            } catch {
+                try failed(kind, error)
+                result.builtIn = result.builtIn.filter { $0.kind != kind }
             }
         }
         result.pods = try await api.items(at: "/api/v1/namespaces/kube-system/pods", keeping: ObservedFields.pod)

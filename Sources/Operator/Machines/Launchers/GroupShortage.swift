@@ -10,17 +10,17 @@ package struct GroupShortage: Sendable, Equatable {
     /// Why launches fail; `nil` if the cloud has given no reason.
     package let failure: String?
 
-    /// Asks the cloud only if machines are missing; if it does not answer, none is known.
+    /// Asks the cloud only if machines are missing.
     package static func all(
         of cluster: ResolvedCluster,
         among machines: [CloudInventory.Machine],
-        in cloud: (any Cloud)?
-    ) async -> [Self] {
+        in cloud: any Cloud
+    ) async throws -> [Self] {
         let short = cluster.groups.filter { group in
             machines.count { $0.instanceGroup == group.metadata.name } < group.spec.minSize ?? 0
         }
-        guard !short.isEmpty, let cloud, let found = try? await cluster.launcher.groups(of: cluster.name, in: cloud)
-        else { return [] }
+        guard !short.isEmpty else { return [] }
+        let found = try await cluster.launcher.groups(of: cluster.name, in: cloud)
         return short.compactMap { group in
             let name = group.metadata.name
             let least = group.spec.minSize ?? 0

@@ -11,7 +11,7 @@ struct ClaimCheck {
     let options: TrafficOptions
 
     func run() async throws -> TrafficCheck {
-        let classes = try await namespace.api.get(StorageClasses.collection)["items"]?.array ?? []
+        let classes = try await namespace.api.items(at: StorageClasses.collection)
 
         // A claim without a class could bind a volume that is meant for somebody else.
         guard !StorageClasses.defaults(among: classes).isEmpty else {
@@ -39,7 +39,9 @@ struct ClaimCheck {
     }
 
     private func failure(of pod: ProbePod) async -> TrafficCheck {
-        let claim = try? await namespace.api.get("\(namespace.path)/persistentvolumeclaims/\(Self.claim)")
+        let claim = await forHint {
+            try await namespace.api.get("\(namespace.path)/persistentvolumeclaims/\(Self.claim)")
+        }
         let isBound = claim?["status"]?["phase"]?.string == "Bound"
         var warning = isBound ? "" : await namespace.lastWarning(about: Self.claim)
         if warning.isEmpty { warning = await namespace.lastWarning(about: pod.name) }

@@ -57,8 +57,9 @@ struct ProbeNamespace: Sendable {
 
     /// The last warning about an object, as the end of a sentence; empty if there is none.
     func lastWarning(about object: String) async -> String {
-        let events = try? await api.get("\(path)/events?fieldSelector=involvedObject.name%3D\(object),type%3DWarning")
-        return events?["items"]?.array?.last?["message"]?.string.map { ": \($0)" } ?? ""
+        let query = "fieldSelector=involvedObject.name%3D\(object),type%3DWarning"
+        let events = await forHint { try await api.items(at: "\(path)/events?\(query)") }
+        return events?.last?["message"]?.string.map { ": \($0)" } ?? ""
     }
 
     /// Asks again and again until there is a value; `nil` if the time is up first.
@@ -89,14 +90,14 @@ struct ProbeNamespace: Sendable {
     }
 
     private func all() async throws -> [JSONValue] {
-        let all = try await api.get("/api/v1/namespaces?labelSelector=\(Self.label)")["items"]?.array ?? []
+        let all = try await api.items(at: "/api/v1/namespaces?labelSelector=\(Self.label)")
         return all.filter { $0.objectName.hasPrefix("kopslite-validate-") }
     }
 
     private func deleteAll(where isChosen: (String) -> Bool) async throws {
         for namespace in try await all() where namespace.isActiveNamespace && isChosen(namespace.objectName) {
             let path = "/api/v1/namespaces/\(namespace.objectName)"
-            let kept = await releaseVolumes(in: path)
+            let kept = try await releaseVolumes(in: path)
             try await api.delete(path)
             if let kept { throw kept }
         }
@@ -105,8 +106,9 @@ struct ProbeNamespace: Sendable {
     /// A StorageClass may retain volumes, but one that was made for a probe's claim holds nothing and costs money.
     ///
     /// - Returns: What to say if a volume may stay.
-    private func releaseVolumes(in path: String) async -> CommandFailure? {
-        for claim in (try? await api.get("\(path)/persistentvolumeclaims"))?["items"]?.array ?? [] {
+    /// - Throws: If the claims cannot be listed; the namespace then has to stay for the next run.
+    private func releaseVolumes(in path: String) async throws -> CommandFailure? {
+        for claim in try await api.items(at: "\(path)/persistentvolumeclaims") {
             guard let volume = claim["spec"]?["volumeName"]?.string, let uid = claim["metadata"]?["uid"]?.string,
                 volume.hasSuffix(uid)
             else { continue }

@@ -103,7 +103,7 @@ extension ProbeNamespace {
         }
         var states = pods.map { _ in ProbePod.State.starting }
         _ = try await poll(for: limit) {
-            let found = try await api.get("\(path)/pods")["items"]?.array ?? []
+            let found = try await api.items(at: "\(path)/pods")
             let byName = Dictionary(found.map { ($0.objectName, $0) }) { $1 }
             // The first failed pull has the registry's answer, and later states may not.
             for (index, pod) in pods.enumerated() where !states[index].isFinal(for: pod.role) {

@@ -57,7 +57,7 @@ struct TrafficValidation: Sendable {
         var checks: [TrafficCheck]
         var mayExist = false
         do {
-            let sample = NodeSample(of: try await namespace.api.get("/api/v1/nodes")["items"]?.array ?? [], in: cluster)
+            let sample = NodeSample(of: try await namespace.api.items(at: "/api/v1/nodes"), in: cluster)
             guard !sample.nodes.isEmpty else { throw CommandFailure("no node is ready") }
             note("trying traffic from \(Count.of(sample.nodes.count, "node")), in the namespace \(namespace.name)")
             mayExist = true
@@ -85,7 +85,9 @@ struct TrafficValidation: Sendable {
         let servers = try await startServers(on: sample, gaps: &gaps)
         async let access = [checkKubelets(.logs, of: servers), checkKubelets(.exec, of: servers)]
         let findings = try await ask(servers, service: service, gaps: &gaps)
-        let endpoints = try? await namespace.api.get("/api/v1/namespaces/kube-system/endpoints/kube-dns")
+        let endpoints = await forHint {
+            try await namespace.api.get("/api/v1/namespaces/kube-system/endpoints/kube-dns")
+        }
         let diagnosis = TrafficDiagnosis(
             cluster: cluster,
             findings: findings,
