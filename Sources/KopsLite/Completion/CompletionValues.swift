@@ -96,7 +96,7 @@ struct CompletionValues: Sendable {
     private func stored(_ read: @escaping @Sendable (ClusterRepository) async throws -> [String]) async -> [String] {
         let given = ["state", "keyring"].compactMap { name in options[name].map { "--\(name)=\($0)" } }
         return await withTaskGroup(of: [String]?.self) { group in
-            group.addTask { try? await read(StateOption.parse(given).repository(in: context)) }
+            group.addTask { await forHint { try await read(StateOption.parse(given).repository(in: context)) } }
             group.addTask {
                 try? await ContinuousClock().sleep(for: Self.timeout)
                 return nil

@@ -90,9 +90,9 @@ struct DeclarationFile {
     mutating func keepStoredTypes(in repository: ClusterRepository) async throws -> [String] {
         var warnings: [String] = []
         for (index, entry) in entries.enumerated() where entry.value != entry.document.value {
-            // A spec that cannot be read is named by whoever replaces it.
+            // A spec that is damaged is named by whoever replaces it.
             guard case .cluster(let cluster) = entry.object, entry.translation == nil,
-                let stored = try? await repository.cluster(cluster.metadata.name)
+                let stored = try await unlessDamaged({ try await repository.cluster(cluster.metadata.name) })
             else { continue }
             var types = StoredValueTypes()
             let kept = types.keep(in: entry.value, literal: entry.document.value, stored: stored.document)

@@ -32,6 +32,16 @@ package struct EtcdPlace: Sendable {
         return try await store.read(key).flatMap { MachineReport.status(in: $0, at: key) }
     }
 
+    /// The content of a slot; `nil` if it is empty or damaged.
+    package func intact<Value>(_ slot: Slot<Value>) async throws -> Held<Value>? {
+        do { return try await registers.read(slot) } catch let error as RegisterError {
+            // The registers call an object that is too large unavailable.
+            let key = try layout.etcdRegister(etcdCluster, slot.path)
+            if error.isOutage, try await store.readUnlessOversized(key) != nil { throw error }
+            return nil
+        }
+    }
+
     /// Whether the store has any trace of the etcd cluster.
     package func isThere() async throws -> Bool {
         if try await store.read(layout.etcdRegister(etcdCluster, Slot.record.path)) != nil { return true }

@@ -43,11 +43,11 @@ struct GetTimings: ContextCommand {
         _ repository: ClusterRepository,
         _ context: CommandContext
     ) async throws -> [String: Date] {
-        guard let api = try? await context.world.kubeAPI(of: cluster, in: repository),
-            let nodes = try? await api.get("/api/v1/nodes")["items"]?.array
-        else { return [:] }
+        let nodes = await forHint {
+            try await context.world.kubeAPI(of: cluster, in: repository).items(at: "/api/v1/nodes")
+        }
         var times: [String: Date] = [:]
-        for node in nodes {
+        for node in nodes ?? [] {
             let condition = node["status"]?["conditions"]?.array?.first { $0["type"]?.string == "Ready" }
             guard condition?["status"]?.string == "True", let name = node["metadata"]?["name"]?.string,
                 let text = condition?["lastTransitionTime"]?.string

@@ -86,7 +86,7 @@ struct ToolboxDump: ContextCommand {
         }
         guard context.dialect == .kops else { return ["instances": .array(instances), "resources": .array(others)] }
         // A dump is also made of a cluster whose spec is damaged.
-        let cluster = try? await repository.existing(name)
+        let cluster = await forHint { try await repository.existing(name) }
         let balancer = try await (cloud as? any APIAddressing)?.apiBalancer(of: name)
         return KopsShapes.dump(inventory, resources: .array(others), of: cluster, balancer: balancer)
     }

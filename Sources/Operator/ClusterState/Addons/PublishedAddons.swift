@@ -55,17 +55,17 @@ extension PublishedAddons {
         in repository: ClusterRepository
     ) async throws -> Self? {
         guard standing.place.number > 0 || standing.place.version != nil else { return nil }
-        if let current = standing.generation, let found = try await unlessDamaged(current) { return found }
-        for generation in (try? await repository.generations(of: cluster).history()) ?? [] {
-            if let found = try await unlessDamaged(generation) { return found }
+        if let current = standing.generation, let found = try await unlessDamaged({ try await Self(of: current) }) {
+            return found
+        }
+        for generation in try await unlessDamaged({ try await repository.generations(of: cluster).intactHistory() })
+            ?? []
+        {
+            if let found = try await unlessDamaged({ try await Self(of: generation) }) { return found }
         }
         // Nobody knows which add-ons the cluster has got by default, so none of them may be pruned.
         var unknown = Self()
         unknown.isLost = true
         return unknown
-    }
-
-    private static func unlessDamaged(_ generation: Generation) async throws -> Self? {
-        do { return try await Self(of: generation) } catch is GenerationError { return nil }
     }
 }

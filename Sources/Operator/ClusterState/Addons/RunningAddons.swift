@@ -17,9 +17,13 @@ package struct RunningAddons: Sendable {
         in repository: ClusterRepository
     ) async throws -> Self {
         guard standing.place.number > 0 || standing.place.version != nil else { return Self() }
-        if let current = standing.generation, let found = try await unlessDamaged(current) { return found }
-        for generation in (try? await repository.generations(of: cluster).history()) ?? [] {
-            if let found = try await unlessDamaged(generation) { return found }
+        if let current = standing.generation, let found = try await unlessDamaged({ try await Self(of: current) }) {
+            return found
+        }
+        for generation in try await unlessDamaged({ try await repository.generations(of: cluster).intactHistory() })
+            ?? []
+        {
+            if let found = try await unlessDamaged({ try await Self(of: generation) }) { return found }
         }
         return Self()
     }
@@ -49,15 +53,12 @@ package struct RunningAddons: Sendable {
         if marked == addon { return json }
         return try JSONValue.array(marked.objects).encoded(pretty: pretty)
     }
+}
 
-    private static func unlessDamaged(_ generation: Generation) async throws -> Self? {
-        var found = Self()
+extension RunningAddons {
+    private init(of generation: Generation) async throws {
         for name in generation.manifest.objects.keys {
-            guard let key = AddonIndex.key(of: name) else { continue }
-            do { found.manifests[key] = try await generation.object(named: name) } catch is GenerationError {
-                return nil
-            }
+            if let key = AddonIndex.key(of: name) { manifests[key] = try await generation.object(named: name) }
         }
-        return found
     }
 }

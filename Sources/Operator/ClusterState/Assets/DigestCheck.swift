@@ -86,10 +86,6 @@ package struct DigestCheck {
         return locks
     }
 
-    private func unlessDamaged<Value>(_ read: () async throws -> Value) async throws -> Value? {
-        do { return try await read() } catch is GenerationError { return nil }
-    }
-
     private func change(to new: AssetLock.Entry, since published: [AssetLock.Entry]) -> String? {
         // The repository itself chooses the paths of images, and whether it has the optional ones.
         let isOptional = AssetCatalogue.optionalImages.contains(new.plainName)

@@ -35,7 +35,8 @@ package struct LockRenewal {
         } catch let failure as Failure where Self.outages.contains(failure.code) {
             let resolver = AssetResolver(recalling: known, base: base, mirrors: mirrors, http: Outage(failure: failure))
             // Whatever the signed lock lacks may well be in the repository, so the outage is the cause.
-            guard let lock = try? await inventory.lock(from: resolver) else { throw failure }
+            let lock: AssetLock
+            do { lock = try await inventory.lock(from: resolver) } catch { throw failure }
             return (
                 lock,
                 [

@@ -101,7 +101,8 @@ package struct RecoveryCopy {
     {
         let key = try layout.recoveryCopy("\(name)")
         let file = try await file(named: "\(key)")
-        guard let state = try? await file.read(bytes) else {
+        let state: SavedState
+        do { state = try await file.read(bytes) } catch {
             return .failure(CommandFailure("\(key) cannot be opened with this keyring"))
         }
         if let distrusted = try file.distrustedKey(of: bytes) {

@@ -42,10 +42,13 @@ package struct SavedSnapshot {
             copy.taken = now.formatted(.iso8601)
             copy.reason = .before("restore of \(record.name)")
         }
-        if let earlier = try await place.backups.find(copy.name)?.record, earlier.snapshot == copy.snapshot,
-            (try? await place.backups.read(earlier, with: keyring.key(of: .admin)) { _ in }) != nil
-        {
-            return earlier
+        if let earlier = try await place.backups.find(copy.name)?.record, earlier.snapshot == copy.snapshot {
+            do {
+                try await place.backups.read(earlier, with: keyring.key(of: .admin)) { _ in }
+                return earlier
+            } catch let error
+                where error is BackupDamage || error is KeyringError || (error as? StoreError)?.isDamage == true
+            {}
         }
         // An interrupted import has left chunks, or the earlier one is damaged.
         try await place.backups.delete(copy.name)

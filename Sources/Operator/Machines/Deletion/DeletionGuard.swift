@@ -128,12 +128,7 @@ package struct DeletionGuard: Sendable {
     private func volumes() async throws -> [LocalVolume] {
         guard !machines.isEmpty, !isCloudOnly || cluster.hasLocalPathProvisioner else { return [] }
         let api = try await api()
-        return try await LocalVolume.all(on: machines.map(\.name)) { path in
-            guard let items = try await api.get(path)["items"]?.array else {
-                throw KubeError(code: 200, reason: "BadAnswer", message: "GET \(path): the answer is not a list")
-            }
-            return items
-        }
+        return try await LocalVolume.all(on: machines.map(\.name)) { try await api.items(at: $0) }
     }
 
     private func volumes(within limit: Duration, progress: (String) -> Void) async throws -> [LocalVolume] {

@@ -58,8 +58,8 @@ package enum DeletionTurn {
     ) async throws -> Obstacle? {
         let api = try await world.kubeAPI(of: cluster, in: repository)
         // A worker's reboot takes no turn, and its drain needs the API.
-        let nodes = cluster.maintenance?.reboots == nil ? [] : try await api.get("/api/v1/nodes")["items"]?.array
-        if let other = nodes?.first(where: { $0.objectName != machine.name && RebootCordon(of: $0) != nil }) {
+        let nodes = cluster.maintenance?.reboots == nil ? [] : try await api.items(at: "/api/v1/nodes")
+        if let other = nodes.first(where: { $0.objectName != machine.name && RebootCordon(of: $0) != nil }) {
             return .rebooting(other.objectName)
         }
         return try await OperatorTurn(of: cluster, through: api, world)?

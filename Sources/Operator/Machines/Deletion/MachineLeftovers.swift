@@ -5,6 +5,7 @@ import Core
 import Etcd
 import EtcdRecords
 import FoundationEssentials
+import KubeAPI
 import StateStore
 
 /// What a deleted machine leaves behind: its reports, the address of its API server, its etcd member's report and its
@@ -22,7 +23,11 @@ package struct MachineLeftovers: Sendable {
     func exist(of machine: String) async throws -> Bool {
         if try await !store.list(layout.statuses(on: machine)).isEmpty { return true }
         if try await APIEndpoints(store: store, layout: layout).records()[machine] != nil { return true }
-        return (try? await kubeAPI().get(Self.node(machine)))?["metadata"]?["name"]?.string == machine
+        do {
+            return try await kubeAPI().get(Self.node(machine)).objectName == machine
+        } catch let error where !(error is KubeError || error.isOutage) {
+            return false
+        }
     }
 
     /// Removes what deleted machines have left behind; their Nodes can only be deleted if an API server answers.
@@ -73,9 +78,7 @@ package struct MachineLeftovers: Sendable {
         guard !names.isEmpty else { return }
         let record = try await place.registers.read(.record)?.value
         for name in names {
-            guard let held = try? await place.registers.read(.report(of: name)), held.value.machine == machine else {
-                continue
-            }
+            guard let held = try await place.intact(.report(of: name)), held.value.machine == machine else { continue }
             guard record == nil || record?.members[name] != nil else {
                 try await store.remove(layout.etcdRegister(place.etcdCluster, "reports/\(name).json"), when: .always)
                 continue

@@ -40,7 +40,7 @@ package struct NodeDrain {
 
     /// All Nodes, by name.
     package func nodes() async throws -> [String: JSONValue] {
-        let nodes = try await api.get("/api/v1/nodes")["items"]?.array ?? []
+        let nodes = try await api.items(at: "/api/v1/nodes")
         return nodes.reduce(into: [:]) { $0[$1["metadata"]?["name"]?.string ?? ""] = $1 }
     }
 

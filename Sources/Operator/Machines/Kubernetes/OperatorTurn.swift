@@ -3,6 +3,7 @@ package import ClusterAPI
 package import ClusterState
 import Core
 import FoundationEssentials
+import KubeAPI
 package import Turns
 
 /// The control planes' turn, as the CLI takes it before it deletes or reboots one.
@@ -32,7 +33,11 @@ package struct OperatorTurn {
     private static func survey(through api: any KubernetesAPI) async throws -> ControlPlaneSurvey? {
         for node in try await OperatorAPI(api: api).controlPlanes() where node.isReady {
             let path = "/api/v1/nodes/http:\(node.name):\(ControlPlaneSurvey.port)/proxy\(ControlPlaneSurvey.path)"
-            guard let answer = try? await api.get(path).encoded() else { continue }
+            let answer: [UInt8]
+            // The API server's proxy reports a silent protokube with any status but that of its own throttling.
+            do { answer = try await api.get(path).encoded() } catch let error where (error as? KubeError)?.code != 429 {
+                continue
+            }
             if let survey = try? JSONDecoder().decode(ControlPlaneSurvey.self, from: Data(answer)) { return survey }
         }
         return nil
@@ -48,7 +53,7 @@ struct OperatorAPI: TurnAPI {
         return object.object == nil ? .none : .some(object)
     }
 
-    func nodes(at path: String) async throws -> [JSONValue] { try await api.get(path)["items"]?.array ?? [] }
+    func nodes(at path: String) async throws -> [JSONValue] { try await api.items(at: path) }
     func patch(_ path: String, with patch: JSONValue) async throws { try await api.merge(patch, into: path) }
     func post(_ object: JSONValue, to collection: String) async throws { try await api.create(object, in: collection) }
 }

@@ -41,12 +41,15 @@ package struct VersionCheck {
             try refuseOldEtcd(new.etcd)
             return []
         }
+        var warnings: [String] = []
         if new.served.minor != old.served.minor {
             let undo = commands.undo(current: current.number)
             try refuseSkip(from: old.served, undo: undo)
-            let running = try await RunningVersions(of: cluster, in: repository, world: world)
+            let hasRisen = new.served > old.served
+            let running = try await RunningVersions(of: cluster, in: repository, world: world, withNodes: hasRisen)
             if !allowsDowngrade { try refuseDowngrade(from: old.served, running, undo: undo) }
-            try refuseLaggards(running, hasRisen: new.served > old.served)
+            try refuseLaggards(running, hasRisen: hasRisen)
+            warnings = running.warnings
         }
         if new.kubernetes.minor > old.kubernetes.minor {
             try refuseOldEtcd(cluster.isEtcdImplied ? old.etcd : new.etcd)
@@ -54,7 +57,9 @@ package struct VersionCheck {
         try refuseUnaskedEtcd(after: old.etcd)
         if new.served.minor == old.served.minor, new.kubernetes.minor == old.kubernetes.minor { return [] }
         let step = UpgradeStep(old: old, new: new)
-        return [PlanEntry(.modify, "versions", notes: [step.summary] + step.advice(for: cluster.name))]
+        var entry = PlanEntry(.modify, "versions", notes: [step.summary] + step.advice(for: cluster.name))
+        entry.warnings = warnings
+        return [entry]
     }
 
     private func isTooOld(_ component: Component, _ version: KubernetesVersion) -> Bool {

@@ -181,8 +181,9 @@ package struct Enrollment: Sendable {
     func generation() async throws -> Generation {
         let standing = try await repository.standing(of: cluster.name)
         if let fault = standing.fault { throw fault }
+        let name = "nodes/\(group.metadata.name).json"
         guard let current = standing.generation,
-            (try? await NodeConfig("nodes/\(group.metadata.name).json", in: current))?.role == group.spec.role.role
+            try await unlessDamaged({ try await NodeConfig(name, in: current) })?.role == group.spec.role.role
         else {
             throw CommandFailure(
                 "instance group \(group.metadata.name) has not been published yet",

@@ -55,6 +55,8 @@ package struct LocalHost {
         )
     }
 
+    func has(_ address: String) async throws -> Bool { try await addresses().count { $0.text == address } == 1 }
+
     private struct Address {
         let link: String
         let text: String

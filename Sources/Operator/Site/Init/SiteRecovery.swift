@@ -67,7 +67,7 @@ package struct SiteRecovery {
         try await former.refuseWhileRunning(by: plan.rehearsal, world)
         try await host.machine.preflight(ignoring: options.ignored, apiPort: cluster.network.apiPort)
         var chosen = options.address
-        if chosen == nil { chosen = try? await host.machine.address(chosen: former.host.login.address).address }
+        if chosen == nil, try await host.machine.has(former.host.login.address) { chosen = former.host.login.address }
         let address = try await host.machine.address(chosen: chosen).address
         let node = options.machine ?? former.host.name
         for line in plan.summary(in: LocalStore.url, now: world.now) { host.line(line) }

@@ -124,27 +124,27 @@ package struct Preflight {
     private func machineChecks(_ machine: ResolvedMachine) async -> [Check] {
         let prefix = "\(machine.role.rawValue) (\(machine.name))"
         let reached: RoleStore
-        do { reached = try storeOf(machine) } catch { return [Check(subject: prefix, failure: Self.reason(error))] }
+        let keyring: Keyring?
+        do {
+            reached = try storeOf(machine)
+            keyring = try await repository.keyringPlace(of: cluster.name).available()
+        } catch {
+            return [Check(subject: prefix, failure: Self.reason(error))]
+        }
         let who = reached.isOwn ? prefix : "\(prefix), with your credentials restricted to the role's access"
         let trial = RoleAccessCheck(
             store: reached.store,
             machine: machine,
             layout: layout,
-            trust: await trust(),
-            readerKey: try? await repository.keyringPlace(of: cluster.name).existing().key(
-                of: SecretReader(machine.role)
-            )
+            // Without a keyring nothing is trusted, as on a machine.
+            trust: keyring?.trust ?? [],
+            readerKey: try? keyring?.key(of: SecretReader(machine.role))
         )
         var checks: [Check] = []
         for (name, attempt) in trial.attempts {
             checks.append(await check("\(who): \(name)", attempt))
         }
         return checks
-    }
-
-    /// The keys in the keyring; without one nothing is trusted, as on a machine.
-    private func trust() async -> [TrustedKey] {
-        (try? await repository.keyringPlace(of: cluster.name).existing().trust) ?? []
     }
 
     private func assetChecks() async -> [Check] {

@@ -45,8 +45,8 @@ struct RoleAccessCheck {
 
     private func secrets() async throws {
         let reader = SecretReader(machine.role)
-        // The attempt before this one tells if the generation cannot be read.
-        let config = try? await NodeConfig("nodes/\(machine.group).json", in: current())
+        // The attempt before this one tells if the generation is missing or damaged.
+        let config = try await unlessDamaged { try await NodeConfig("nodes/\(machine.group).json", in: current()) }
         let files = (config?.secrets ?? []).map(SecretStore.fileName)
         let names = files + (machine.role == .controlPlane ? KeysetName.controlPlane : [])
         for name in names {

@@ -34,7 +34,7 @@ package struct ClusterDump {
     ///
     /// - Returns: The archive, and what is missing from it.
     package func take(skipsMachines: Bool) async throws -> (archive: [UInt8], omissions: [String]) {
-        let keys = try await repository.store.list(layout.root())
+        let keys = try await repository.store.contents(of: layout)
         if keys.isEmpty { _ = try await repository.existing(name) }
         var redactor = try Redactor(clouds: repository.providers.rules)
         var files = DumpFiles()
@@ -103,7 +103,7 @@ package struct ClusterDump {
     private func addObjects(among keys: [StoreKey], to files: inout DumpFiles) async {
         let wanted = keys.filter { path(of: $0) != nil }
         // Reading them together is faster, but fails as a whole for one that cannot be read.
-        let together = (try? await repository.store.read(wanted)) ?? [:]
+        let together = await forHint { try await repository.store.read(wanted) } ?? [:]
         for key in wanted {
             await files.gather(key.description) { files in
                 var object = together[key]

@@ -55,7 +55,7 @@ struct AddonPlanner: UpdatePart {
         for (name, bytes) in objects.sorted(by: { $0.key < $1.key }) {
             guard let key = AddonIndex.key(of: name), let current = standing.generation,
                 current.manifest.objects[name] ?? bytes.sha256 != bytes.sha256,
-                let old = try? await current.object(named: name)
+                let old = try await unlessDamaged({ try await current.object(named: name) })
             else { continue }
             warnings += try ImmutableFields.changes(from: Addon(key: key, json: old), to: Addon(key: key, json: bytes))
         }
@@ -76,11 +76,12 @@ struct AddonPlanner: UpdatePart {
             let former = StorageClasses.defaults(
                 among: try await PublishedAddons(of: current).addons().flatMap(\.objects)
             )
-            do {
-                let live =
-                    former.contains(own) ? [] : try await kubeAPI().get(StorageClasses.collection)["items"]?.array ?? []
+            let path = StorageClasses.collection
+            if let live = former.contains(own)
+                ? [] : try await world.itemsUnlessDown(at: path, of: cluster, in: repository)
+            {
                 defaults += StorageClasses.defaults(among: live).filter { !former.contains($0) }
-            } catch let error where !(error is CancellationError) {
+            } else {
                 warnings = [
                     "spec.localPathProvisioner: the API does not say whether the cluster has a default StorageClass already"
                 ]

@@ -10,7 +10,7 @@ import StateStore
 struct EtcdVersionCheck {
     let cluster: ResolvedCluster
     let store: any StateStore
-    /// Those that could be read, by etcd cluster.
+    /// Those that are not damaged, by etcd cluster.
     let records: [String: ClusterRecord]
 
     /// Checks the releases that have written the data, which may be older than the published one.
@@ -49,14 +49,14 @@ struct EtcdVersionCheck {
     {
         let place = EtcdPlace(cluster.name, etcdCluster, in: store)
         let old = published.flatMap { EtcdVersion($0) }
-        // An update that stays at the published minor release may be the very mend, so it goes by what can be read.
+        // An update that stays at the published minor release may be the very mend, so it goes by what is not damaged.
         let changesMinor = old.map { ($0.major, $0.minor) != (new.major, new.minor) } ?? false
         var releases = [records[etcdCluster]?.release]
         func reading<Value>(_ what: String, _ read: () async throws -> Value?) async throws -> Value? {
             do {
                 return try await read()
             } catch {
-                guard changesMinor, let old else { return nil }
+                guard let old else { throw error }
                 throw Failure(
                     .transient,
                     code: "etcd-version-refused",
@@ -70,11 +70,12 @@ struct EtcdVersionCheck {
         if changesMinor, records[etcdCluster] == nil {
             releases.append(try await reading("its record") { try await place.registers.read(.record)?.value.release })
         }
-        for name in try await reading("its members' reports", { try await place.reporting() }) ?? [] {
-            let newest = try await reading("the report of member \(name)") {
-                try await place.registers.read(.report(of: name))?.value.releases?.newest
-            }
-            releases.append(newest)
+        for name in try await place.reporting() {
+            let slot = Slot.report(of: name)
+            let report =
+                try await changesMinor
+                ? reading("the report of member \(name)") { try await place.registers.read(slot) } : place.intact(slot)
+            releases.append(report?.value.releases?.newest)
         }
         let known = releases.compactMap(\.self)
         return known.isEmpty ? [published].compactMap(\.self) : known

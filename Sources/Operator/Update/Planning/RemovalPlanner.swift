@@ -2,6 +2,7 @@
 import Clouds
 import ClusterAPI
 import ClusterState
+import Core
 import Etcd
 import EtcdRecords
 import FoundationEssentials
@@ -24,7 +25,7 @@ struct RemovalPlanner: UpdatePart {
                 ? reporting(on: stored.board) : launched.map { (group: $0.instanceGroup, name: $0.name) }
             // Without a current generation, only the machines tell which groups there were.
             if options.leavesMachines, inForce.number == nil { try refuseLostGroups(of: there) }
-            let hasData = there.isEmpty ? await hasEtcdData() : false
+            let hasData = there.isEmpty ? try await hasEtcdData() : false
             try InPlaceCheck(
                 cluster: cluster,
                 inForce: inForce,
@@ -41,10 +42,10 @@ struct RemovalPlanner: UpdatePart {
         return options.isUrgent ? MachineRemoval(spared: removal.endangered) : removal
     }
 
-    /// Whether the store has a trace of etcd's data, or may have one that cannot be read.
-    private func hasEtcdData() async -> Bool {
+    /// Whether the store has a trace of etcd's data, or may have one that is damaged.
+    private func hasEtcdData() async throws -> Bool {
         let place = EtcdPlace(cluster.name, EtcdClusterConfig.names[0], in: store)
-        return (try? await place.isThere()) ?? true
+        return try await unlessDamaged { try await place.isThere() } ?? true
     }
 
     /// Refuses to create new keys beside machines that trust others: a generation is published before the first machine

@@ -30,16 +30,19 @@ struct StoredCluster {
         keyring = ownKeyring == nil ? nil : try await repository.currentKeyring(of: cluster.name, isPreview: true)
         if let keyring { secrets?.keyring = keyring }
         self.secrets = secrets
-        etcdRecords = await Self.etcdRecords(of: cluster, in: repository.store)
+        etcdRecords = try await Self.etcdRecords(of: cluster, in: repository.store)
         inForce = try await CurrentConfiguration(of: cluster.name, in: repository)
     }
 
-    /// The membership records that can be read, by etcd cluster.
-    static func etcdRecords(of cluster: ResolvedCluster, in store: any StateStore) async -> [String: ClusterRecord] {
+    /// The membership records that are not damaged, by etcd cluster.
+    static func etcdRecords(
+        of cluster: ResolvedCluster,
+        in store: any StateStore
+    ) async throws -> [String: ClusterRecord] {
         var records: [String: ClusterRecord] = [:]
         for etcd in cluster.cluster.spec.etcdClusters {
             let place = EtcdPlace(cluster.name, etcd.name, in: store)
-            if let record = try? await place.registers.read(.record)?.value { records[etcd.name] = record }
+            records[etcd.name] = try await place.intact(.record)?.value
         }
         return records
     }

@@ -86,8 +86,12 @@ package enum GroupDeletion {
         _ world: any World
     ) async throws -> [String] {
         let published = try await CurrentConfiguration(of: name, in: repository)?.nodes.keys.sorted() ?? []
-        let cloud = try? world.cloud(named: cluster.spec.cloudProvider, for: repository)
-        let found = try await cloud?.inventory(of: name) ?? CloudInventory()
+        let cloud: any Cloud
+        // A draft can be edited without the cloud's credentials.
+        do { cloud = try world.cloud(named: cluster.spec.cloudProvider, for: repository) } catch
+            where published.isEmpty
+        { return [] }
+        let found = try await cloud.inventory(of: name)
         return Set(published + found.machines.map(\.instanceGroup) + found.groups).sorted()
     }
 
