@@ -170,7 +170,7 @@ struct ClusterObservation: Sendable {
         return nil
     }
 
-    /// Reads all but the Nodes. A check that would take an unread list for an empty one is left out.
+    /// Reads all but the Nodes; a check that would take an unread list for an empty one is left out.
     private mutating func read(
         _ api: any KubernetesAPI,
         of cluster: ResolvedCluster,

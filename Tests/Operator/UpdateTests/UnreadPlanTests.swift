@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
-import EtcdRecords
 import Foundation
 import KubeAPI
 import StateStore
@@ -10,6 +9,7 @@ import Testing
 @testable import ClusterState
 @testable import CommandTesting
 @testable import Etcd
+@testable import EtcdRecords
 @testable import Machines
 
 /// What is decided while the store or the API server fails.

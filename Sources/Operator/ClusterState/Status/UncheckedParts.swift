@@ -2,7 +2,9 @@
 import EtcdRecords
 import StateStore
 
-/// What `validate` could not read. Each failure is a problem of its own, and keeps no other read from being made.
+/// What `validate` could not read.
+///
+/// Each failure is a problem of its own, and keeps no other read from being made.
 package struct UncheckedParts: Sendable {
     private let cluster: String
     package private(set) var problems: [ValidationReport.Problem] = []
