@@ -46,8 +46,7 @@ package struct StaticPodRecords: Sendable {
 
     /// protokube reports a record that is damaged.
     private func json(_ name: String, in directory: FilePath) async throws -> JSONValue? {
-        let path = directory.appending(name)
-        guard try await node.status(of: path) != nil else { return .none }
-        return try? JSONValue(parsing: await node.read(path))
+        guard let bytes = try await node.readIfPresent(directory.appending(name)) else { return .none }
+        return try? JSONValue(parsing: bytes)
     }
 }

@@ -30,6 +30,27 @@ extension FileSystemReader {
         try await readIfPresent(path, onlyRegular: onlyRegular).map { ByteString(bytes: $0).legible }
     }
 
+    /// The text of the regular file to which a path leads; `nil` if there is none, as behind a dangling link.
+    package func text(behind path: FilePath) async throws -> String? {
+        try await text(at: destination(of: path), onlyRegular: true)
+    }
+
+    /// The file that a symbolic link leads to; the path itself if it is not a link, or a dangling one.
+    package func destination(of path: FilePath) async throws -> FilePath {
+        guard try await status(of: path)?.kind == .symlink, let real = try await resolveIfPossible(path) else {
+            return path
+        }
+        return try await status(of: real) == nil ? path : real
+    }
+
+    /// As ``resolve(_:)``; `nil` for a path that can lead nowhere, such as a circle of links.
+    package func resolveIfPossible(_ path: FilePath) async throws -> FilePath? {
+        let codes = ["symlink-loop", "name-too-long", "path-escapes-root"]
+        do { return try await resolve(path) } catch let failure as Failure where codes.contains(failure.code) {
+            return nil
+        }
+    }
+
     /// Resolves a path to the form the kernel's tables use, following every link, including the last
     /// (path_resolution(7)).
     ///

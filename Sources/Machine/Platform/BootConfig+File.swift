@@ -18,7 +18,7 @@ extension BootConfig {
         otherwise: String?,
         asking platform: (String?) -> (any MachinePlatform)?
     ) async throws {
-        guard try await node.status(of: file) != nil else {
+        guard let bytes = try await node.readIfPresent(file) else {
             throw Failure(
                 .permanent,
                 code: "no-boot-config",
@@ -26,10 +26,10 @@ extension BootConfig {
                 hint: "user-data creates it, or `nodeup join`" + (otherwise.map { "; \($0)" } ?? "")
             )
         }
-        try StoredFormat.check((try? await node.read(file)) ?? [], of: file)
+        try StoredFormat.check(bytes, of: file)
         let boot: BootFile
         do {
-            boot = try JSONDecoder().decode(BootFile.self, from: Data(try await node.read(file)))
+            boot = try JSONDecoder().decode(BootFile.self, from: Data(bytes))
         } catch {
             throw Failure(.permanent, code: "boot-config-damaged", "\(file) cannot be read", cause: error)
         }

@@ -17,9 +17,9 @@ public struct MachineKeyFile: AuthenticationKeys {
     /// - Throws: `Failure` `machine-key-damaged` (permanent).
     public func read() async throws -> MachineKey? {
         let path = FilePath(MachineKey.path)
-        guard try await node.status(of: path) != nil else { return nil }
-        try StoredFormat.check((try? await node.read(path)) ?? [], of: path)
-        guard let key = try? JSONDecoder().decode(MachineKey.self, from: Data(try await node.read(path))) else {
+        guard let bytes = try await node.readIfPresent(path) else { return nil }
+        try StoredFormat.check(bytes, of: path)
+        guard let key = try? JSONDecoder().decode(MachineKey.self, from: Data(bytes)) else {
             throw Failure(.permanent, code: "machine-key-damaged", "\(path) cannot be parsed", hint: Self.remedy)
         }
         return key

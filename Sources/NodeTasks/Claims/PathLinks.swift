@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import NodeProtocols
 import SystemPackage
 
@@ -12,7 +13,7 @@ struct PathLinks: Sendable {
     /// Whether no path leads through a link.
     var isEmpty: Bool { directories.isEmpty && mountPoints.isEmpty }
 
-    /// Resolves the directory of each path; errors are left to the task that uses the path.
+    /// Resolves the directory of each path, and throws if a link cannot be read, since the order may depend on it.
     init(in claims: [Claims], on node: any NodeReader) async throws {
         var seen: Set<ByteString> = []
         for path in claims.lazy.flatMap(\.allPaths) {
@@ -20,10 +21,19 @@ struct PathLinks: Sendable {
             let name = ByteString(directory)
             guard seen.insert(name).inserted else { continue }
             try Task.checkCancellation()
-            if let real = try? await node.resolve(directory), real != directory { directories[name] = real }
+            if let real = try await Self.resolve(directory, on: node), real != directory { directories[name] = real }
         }
         for path in claims.lazy.flatMap({ $0.carries + $0.vacates }) {
-            if let real = try? await node.resolve(path), real != path { mountPoints[ByteString(path)] = real }
+            if let real = try await Self.resolve(path, on: node), real != path { mountPoints[ByteString(path)] = real }
+        }
+    }
+
+    /// A path that nobody can use is left to its own task, so that it holds up no other.
+    private static func resolve(_ path: FilePath, on node: any NodeReader) async throws -> FilePath? {
+        do {
+            return try await node.resolveIfPossible(path)
+        } catch let failure as Failure where ["permission-denied", "filesystem-gone"].contains(failure.code) {
+            return nil
         }
     }
 

@@ -24,12 +24,12 @@ public struct RunHistory: Sendable {
     ///   - node: The machine.
     ///   - isLive: Whether a process with this ID is running on this machine.
     /// - Throws: ``Failure`` if the journal cannot be read.
-    public init?(on node: any NodeReader, isLive: (Int32) -> Bool) async throws {
+    public init?(on node: any NodeReader, isLive: (Int32) throws -> Bool) async throws {
         guard let bytes = try await node.readIfPresent(RunJournal.path, onlyRegular: true) else { return nil }
         try StoredFormat.check(Array(bytes.prefix { $0 != UInt8(ascii: "\n") }), of: RunJournal.path)
         entries = JournalEntry.parse(bytes)
         guard case .began(_, _, let pid, _)? = entries.first else { return nil }
-        self.isLive = isLive(pid)
+        self.isLive = try isLive(pid)
     }
 
     /// How it ended.

@@ -6,7 +6,7 @@ extension ListRun {
     /// Records what each object created by this list is now, and which of the others it needs.
     ///
     /// An object that has not changed keeps its trace, so that a run with nothing to do reads nothing twice.
-    func describe(_ report: ConvergeReport, of graph: NodeTaskGraph, in record: inout OwnershipRecord) async {
+    func describe(_ report: ConvergeReport, of graph: NodeTaskGraph, in record: inout OwnershipRecord) async throws {
         var created = [ByteString?](repeating: nil, count: graph.count)
         var needs = [Set<ByteString>](repeating: [], count: graph.count)
         for (place, result) in report.tasks.enumerated() {
@@ -22,10 +22,12 @@ extension ListRun {
             created[place] = key
             mark.needs = needed.sorted()
             let isNew = mark.trace == nil && result.isAsDeclared
-            if isNew || !result.changes.isEmpty,
-                let task = graph.tasks[place] as? any TraceableTask, let trace = try? await task.trace(on: node)
-            {
-                mark.trace = trace.digest
+            if isNew || !result.changes.isEmpty, let task = graph.tasks[place] as? any TraceableTask {
+                do {
+                    mark.trace = try await task.trace(on: node)?.digest ?? mark.trace
+                } catch  where !result.isAsDeclared {
+                    // The report has this object's failure already.
+                }
             }
             record.marks[key] = mark
         }

@@ -18,6 +18,13 @@ extension ListRun {
         return record
     }
 
+    /// Records what the list has dropped, before a run begins; an interruption would otherwise void its traces.
+    func noteDropped(in record: inout OwnershipRecord) async throws {
+        let before = record
+        for key in record.orphans(declared: declared) { record.marks[ByteString(key)]?.isDeclared = false }
+        if record != before { try await record.write(on: node) }
+    }
+
     private func isThere(_ key: String) async throws -> Bool {
         guard let removal = try Removal.task(key) else { return false }
         return try await !NodeTaskGraph([removal]).plan(on: node).isEmpty
@@ -51,7 +58,7 @@ extension ListRun {
         var gone: [any NodeTask] = []
         var removed: [TaskID: ByteString] = [:]
         for (key, task) in try await removals(of: orphans) {
-            guard await Pruning.replacement(of: task, record.marks[key]?.trace, on: node) == nil else { continue }
+            guard try await Pruning.replacement(of: task, record.marks[key]?.trace, on: node) == nil else { continue }
             gone.append(task)
             removed[task.id] = key
         }

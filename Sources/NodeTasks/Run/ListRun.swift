@@ -107,6 +107,7 @@ public struct ListRun: Sendable {
             try await record.write(on: node)
         }
 
+        try await noteDropped(in: &record)
         let written = record
         let removal = request.prunes || !withdrawn.isEmpty ? try await pruning(record, request) : nil
         let journal = RunJournal(on: node, keys: keys, now: options.now)
@@ -119,14 +120,14 @@ public struct ListRun: Sendable {
             journal: journal
         )
         record.note(declared: declared, created: try await created(journal, report))
-        await describe(report, of: graph, in: &record)
+        try await describe(report, of: graph, in: &record)
         // Whatever appears in their place later is somebody else's.
         for task in report.tasks where task.isAsDeclared {
             if let key = tidied[task.id] { record.marks[key] = nil }
         }
-        if let planned = removal {
+        if removal != nil {
             // Decided again, because somebody may have changed an object since the run began.
-            let removal = (try? await pruning(record, request)) ?? planned
+            let removal = try await pruning(record, request)
             let removed = await prune(removal, unless: report, options, observer, journal)
             for task in removed.tasks where task.isAsDeclared {
                 record.marks[removal.keys[task.id] ?? ""] = nil

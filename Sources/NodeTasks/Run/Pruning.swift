@@ -27,7 +27,7 @@ struct Pruning: Sendable {
         var removals: [any DeclaredTask] = []
         var left: [Left] = []
         for (key, task) in orphans {
-            if let reason = await Self.replacement(of: task, record.marks[key]?.trace, on: node) {
+            if let reason = try await Self.replacement(of: task, record.marks[key]?.trace, on: node) {
                 left.append(Left(id: task.id, reason: reason))
             } else {
                 removals.append(task)
@@ -41,8 +41,7 @@ struct Pruning: Sendable {
                 continue
             }
             directory.expendable = paths
-            // An error is left to the task, which will meet it too.
-            if let found = try? await directory.find(on: node), found.holdsOthers {
+            if let found = try await directory.find(on: node), found.holdsOthers {
                 left.append(Left(id: task.id, reason: "\(directory.path) contains something else"))
             } else {
                 tasks.append(directory)
@@ -58,8 +57,8 @@ struct Pruning: Sendable {
         of task: any DeclaredTask,
         _ trace: String?,
         on node: any NodeReader
-    ) async -> String? {
-        guard let trace, let task = task as? any TraceableTask, let now = try? await task.trace(on: node) else {
+    ) async throws -> String? {
+        guard let trace, let task = task as? any TraceableTask, let now = try await task.trace(on: node) else {
             return nil
         }
         return now.digest == trace ? nil : now.clause

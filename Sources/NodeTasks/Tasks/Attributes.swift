@@ -162,17 +162,6 @@ extension NodeWriter {
 }
 
 extension NodeReader {
-    /// The file that a symbolic link leads to; the path itself if it is not a link, or a dangling one.
-    func destination(of path: FilePath) async throws -> FilePath {
-        guard try await status(of: path)?.kind == .symlink, let target = try? await resolve(path) else { return path }
-        return try await status(of: target) == nil ? path : target
-    }
-
-    /// A file's text, also through a symbolic link; `nil` if there is no regular file.
-    func text(behind path: FilePath) async throws -> String? {
-        try await text(at: destination(of: path), onlyRegular: true)
-    }
-
     /// Throws if a file does not have the declared digest.
     func verify(_ source: FilePath, sha256 wanted: String, for purpose: String) async throws {
         guard let digest = try await sourceSHA256(of: source) else {

@@ -56,7 +56,7 @@ enum SysctlFiles {
         var found: [String] = []
         for path in paths {
             // systemd skips a link that leads nowhere, or in circles.
-            guard let path = try? await node.resolve(path) else { continue }
+            guard let path = try await node.resolveIfPossible(path) else { continue }
             guard seen.insert(path).inserted, let text = try await node.text(behind: path),
                 let said = Self.value(of: key, in: text, byPattern: byPattern),
                 SysctlValue(said, of: key) != SysctlValue(value, of: key)

@@ -60,7 +60,7 @@ package struct ImageReceipt: Codable, Equatable {
     /// - Throws: ``Failure`` `image-altered` if it does not match its signature.
     package static func read(on node: any FileSystemReader) async throws -> ImageReceipt? {
         guard let bytes = try await node.readIfPresent(path) else { return nil }
-        let signature = (try? await node.read(signaturePath)) ?? []
+        let signature = try await node.readIfPresent(signaturePath) ?? []
         guard let receipt = try? JSONDecoder().decodeBounded(Self.self, from: bytes),
             DocumentKey.verifies(signature, of: bytes, by: [UInt8](receipt.publicKey))
         else { throw altered([path.string]) }

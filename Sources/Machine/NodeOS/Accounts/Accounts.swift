@@ -175,7 +175,7 @@ struct Accounts: Sendable {
         var before = try table()
         before.shadow = try file("/etc/shadow")
         before.gshadow = try file("/etc/gshadow")
-        before.defaults = LoginDefaults((try? files.read("/etc/login.defs")) ?? [])
+        before.defaults = LoginDefaults(try files.readIfPresent("/etc/login.defs") ?? [])
         var table = before
         try change(&table)
         if try files.status(of: "/etc") == nil { try files.makeDirectory("/etc", FileAttributes()) }

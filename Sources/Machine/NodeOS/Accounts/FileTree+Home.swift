@@ -8,7 +8,7 @@ extension FileTree {
     ///
     /// A home that belongs to somebody else, such as `/`, is left alone.
     func transferHome(_ home: FilePath, from old: UInt32, to new: UInt32) throws(Failure) {
-        guard old != new, old != 0, home.isAbsolute, let owner = (try? status(of: home))?.uid,
+        guard old != new, old != 0, home.isAbsolute, let owner = try status(of: home)?.uid,
             owner == old || owner == new
         else { return }
         var waiting = [home]

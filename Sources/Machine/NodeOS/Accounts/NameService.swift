@@ -61,7 +61,7 @@ extension NameService {
     /// Calls getpwnam_r(3).
     private static func lookUpUser(_ name: String) async throws(Failure) -> UserEntry? {
         try await BlockingThread.run { (_) throws(Failure) in
-            try withGrowingBuffer(name) { buffer, size, found in
+            var user: UserEntry? = try withGrowingBuffer(name) { buffer, size, found in
                 var entry = passwd()
                 var pointer: UnsafeMutablePointer<passwd>?
                 let number = getpwnam_r(name, &entry, buffer, size, &pointer)
@@ -71,12 +71,13 @@ extension NameService {
                         uid: entry.pw_uid,
                         gid: entry.pw_gid,
                         home: ByteString(cString: entry.pw_dir),
-                        shell: ByteString(cString: entry.pw_shell),
-                        groups: groups(of: name, entry.pw_gid)
+                        shell: ByteString(cString: entry.pw_shell)
                     )
                 }
                 return number
             }
+            if let gid = user?.gid { user?.groups = try groups(of: name, gid) }
+            return user
         }
     }
 
@@ -95,7 +96,7 @@ extension NameService {
 
     /// The name of the group with a number, from any source.
     func groupName(_ number: UInt32) async throws(Failure) -> String? {
-        try await BlockingThread.run { (_) throws(Failure) in NameService.name(of: number) }
+        try await BlockingThread.run { (_) throws(Failure) in try NameService.name(of: number) }
     }
 
     /// Repeats a call with a larger buffer for as long as the C library asks for one.
@@ -125,7 +126,7 @@ extension NameService {
     }
 
     /// The names of a user's supplementary groups, sorted.
-    private static func groups(of user: String, _ primary: gid_t) -> [String] {
+    private static func groups(of user: String, _ primary: gid_t) throws(Failure) -> [String] {
         var count: Int32 = 64
         var numbers = [gid_t](repeating: 0, count: 64)
         if getgrouplist(user, primary, &numbers, &count) < 0 {
@@ -133,11 +134,11 @@ extension NameService {
             getgrouplist(user, primary, &numbers, &count)
         }
         let others = Set(numbers.prefix(Int(count))).subtracting([primary])
-        return others.compactMap(name(of:)).sorted()
+        return try others.map(name(of:)).compactMap(\.self).sorted()
     }
 
-    private static func name(of number: gid_t) -> String? {
-        try? withGrowingBuffer("\(number)") { buffer, size, found in
+    private static func name(of number: gid_t) throws(Failure) -> String? {
+        try withGrowingBuffer("\(number)") { buffer, size, found in
             var entry = Glibc.group()
             var pointer: UnsafeMutablePointer<Glibc.group>?
             let error = getgrgid_r(number, &entry, buffer, size, &pointer)

@@ -64,9 +64,9 @@ struct SystemdManager: Sendable {
         let unit = try BusTarget.unit(name)
         // systemd may forget a unit that has ended at any moment, and both are then 0. Only a time that is read after
         // the result shows that the result is real.
-        let isMet: Int32? = try? bus.number("ConditionResult", "b", of: unit, attempt: attempt)
-        let checked: UInt64? = try? bus.number("ConditionTimestampMonotonic", "t", of: unit, attempt: attempt)
-        guard let checked, checked != 0, isMet == 0 else { return }
+        let isMet: Int32 = try bus.number("ConditionResult", "b", of: unit, attempt: attempt)
+        let checked: UInt64 = try bus.number("ConditionTimestampMonotonic", "t", of: unit, attempt: attempt)
+        guard checked != 0, isMet == 0 else { return }
         throw Failure(
             .permanent,
             code: "unit-condition",

@@ -29,9 +29,9 @@ extension TaskGraph.Runner {
 
     private func check<Kind: ConvergentTask<Reader, Writer>>(_ task: Kind) async -> TaskRecord? {
         let start = options.now()
-        guard !Task.isCancelled, (try? await task.plan(from: task.find(on: reader)))?.isEmpty == true else {
-            return nil
-        }
+        do {
+            guard !Task.isCancelled, try await task.plan(from: task.find(on: reader)).isEmpty else { return nil }
+        } catch { return nil }
         return TaskRecord(id: task.id, outcome: .converged, changes: [], attempts: 1, start: start, end: options.now())
     }
 }
