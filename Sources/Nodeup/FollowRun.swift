@@ -52,17 +52,17 @@ struct FollowRun: Sendable {
         let inputs = try await SealedInputs.required(on: node, by: "follow", for: "there is no cluster to follow")
         let lookup = try await look(inputs)
         await FollowNote.keep(nil, on: node)
-        if inputs.config.hasSeveralControlPlanes { await noteLook(finding: lookup.found) }
-        let last = await Self.lastAttempt(on: node)
+        if inputs.config.hasSeveralControlPlanes { try await noteLook(finding: lookup.found) }
+        let last = try await Self.lastAttempt(on: node)
         if isRung, lookup.isFollowed || last?.found == lookup.found { return nil }
-        var status = try? AgentStatus(parsing: try await node.read(StatusReporter.journal))
+        var status = await StatusReporter.last(on: node)
         // Another run would only repeat this warning, until the machine's name servers change.
         if status?.failure?.code == PodResolver.code,
-            await ResolverProbe(node: node).observe().resolver == inputs.facts.podResolver
+            try await ResolverProbe(node: node).observe().resolver == inputs.facts.podResolver
         {
             status?.failure = nil
         }
-        let isAnnounced = await status?.failedGeneration == nil ? true : MachineGateSite.note(on: node).isSettled
+        let isAnnounced = await status?.failedGeneration == nil ? true : MachineGateSite.isSettled(on: node)
         let isReported = try await node.status(of: StatusPublisher.owed) == nil && isAnnounced
         guard Self.isDue(lookup, status: status, isReported: isReported, last: last, at: now()),
             try await !isTrying(lookup, last)
@@ -76,22 +76,17 @@ struct FollowRun: Sendable {
         return lookup.text
     }
 
-    static func lastAttempt(on node: any NodeReader) async -> Attempt? {
-        try? await JSONDecoder().decode(Attempt.self, from: Data(node.read(memory)))
-    }
+    static func lastAttempt(on node: any NodeReader) async throws -> Attempt? { try await node.note(at: memory) }
 
     /// When a control plane has last found another generation than that of a manifest; `nil` if not in this boot.
-    static func lastLook(before manifest: String, on node: any NodeReader) async -> Date? {
-        await look(on: node).flatMap { $0.found == manifest ? $0.timeBefore : $0.time }
-    }
-
-    private static func look(on node: any NodeReader) async -> Look? {
-        try? await JSONDecoder().decode(Look.self, from: Data(node.read(lastLook)))
+    static func lastLook(before manifest: String, on node: any NodeReader) async throws -> Date? {
+        let look: Look? = try await node.note(at: lastLook)
+        return look.flatMap { $0.found == manifest ? $0.timeBefore : $0.time }
     }
 
     /// Without this note, the time of a generation's publication decides whether it is older than an outage.
-    private func noteLook(finding found: String) async {
-        let look = Look(found: found, time: now(), timeBefore: await Self.lastLook(before: found, on: node))
+    private func noteLook(finding found: String) async throws {
+        let look = Look(found: found, time: now(), timeBefore: try await Self.lastLook(before: found, on: node))
         try? await node.write(note: look, to: Self.lastLook)
     }
 

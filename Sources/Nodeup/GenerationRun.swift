@@ -23,7 +23,7 @@ struct GenerationRun {
     /// Whether this run leaves the packages that no pod needs to their own unit.
     private let startsPackages: Bool
 
-    private var node: LiveNode { run.node }
+    private var node: any NodeWriter { run.node }
 
     /// Reads the store.
     init(with loader: InputLoader, _ run: InputsRun, isAttended: Bool) async throws {
@@ -31,8 +31,8 @@ struct GenerationRun {
         self.isAttended = isAttended
         self.run = run
         await run.reporter.enter(.acquiring, "reading \(loader.boot.store)")
-        let sealed = try await SealedInputs.read(from: run.node)
-        loaded = try await loader.run(sealed: sealed, clock: ContinuousClock())
+        let sealed: NodeInputs?
+        (sealed, loaded) = try await Self.load(with: loader, run, isAttended: isAttended)
         former = sealed?.boot == loader.boot ? sealed : nil
         try loader.checkMachineKey()
         if sealed == nil,
@@ -46,20 +46,46 @@ struct GenerationRun {
         // A first run that is retried has sealed its inputs already.
         let isFirst = loader.stage == .new && mayDefer
         self.run.isFirstBoot = sealed == nil && isFirst
-        // In doubt, this run installs them itself.
-        let arePackagesUnderWay =
-            self.run.isFirstBoot ? false : (try? await DeferredPackages.isUnderWay(on: run.node)) == true
+        var arePackagesUnderWay = false
+        do {
+            if !self.run.isFirstBoot { arePackagesUnderWay = try await DeferredPackages.isUnderWay(on: run.node) }
+        } catch {
+            Console.error("nodeup: warning: this run installs all packages itself: \(error)")
+        }
         self.run.defersPackages = isFirst || mayDefer && arePackagesUnderWay
         startsPackages = isFirst && !arePackagesUnderWay
     }
 
+    /// The sealed inputs, and what the store offers.
+    ///
+    /// Without the former there is neither a turn nor a way back. So damaged ones are only replaced by the generation
+    /// that the machine has last reported, on an operator's word, or if it has never been a node.
+    private static func load(
+        with loader: InputLoader,
+        _ run: InputsRun,
+        isAttended: Bool
+    ) async throws -> (NodeInputs?, InputLoader.Outcome) {
+        let sealed: NodeInputs?
+        do {
+            sealed = try await SealedInputs.read(from: run.node)
+        } catch let damage as Failure where damage.code == SealedInputs.damageCode {
+            let loaded = try await loader.run(sealed: nil, clock: run.options.clock)
+            let isSame = await run.reporter.generation == loaded.inputs.followed.number
+            guard isSame || isAttended || loaded.inputs.urgency != nil || loader.stage == .new else { throw damage }
+            Console.warn(damage)
+            try await SealedInputs(node: run.node).write(loaded.inputs)
+            return (nil, loaded)
+        }
+        return (sealed, try await loader.run(sealed: sealed, clock: run.options.clock))
+    }
+
     /// `tried` is the newest generation for which an earlier run has made way.
-    func converge(after tried: Int) async throws -> RunResult {
+    func converge(after tried: Int, makeTrial: SettingsTrial.Maker) async throws -> RunResult {
         let isEstablished = former != nil && loader.stage != .new
         async let _: Void = { [watch, inputs = loaded.inputs, store = run.store, isAttended] in
             if isEstablished, !isAttended { await watch.run(after: inputs, and: tried, in: store) }
         }()
-        let trial = SettingsTrial(of: loaded.inputs, after: former?.config, with: run, watch: watch)
+        let trial = try await makeTrial(loaded.inputs, former?.config, run, watch)
         var fallback = try await wayBack()
         var seen = RunObservation(generation: loaded.inputs.followed.number)
         seen.hasReadStore = loaded.obstacle == nil
@@ -77,7 +103,7 @@ struct GenerationRun {
             seen.verdict = admitted.verdict
         } else if !isEstablished {
             try await useProxy(of: &admitted)
-            if admitted.obstacle == nil { await keepBehindControlPlanes(&admitted) }
+            if admitted.obstacle == nil { try await keepBehindControlPlanes(&admitted) }
         }
         guard !watch.hasNewer else { return RunResult(successor: watch.successor) }
         let step = RunStep.next(seen)
@@ -150,8 +176,8 @@ struct GenerationRun {
         admitted.obstacle = refusal
     }
 
-    /// Adding capacity waits for nothing, so a worker that cannot get the former release takes the current one.
-    private func keepBehindControlPlanes(_ admitted: inout GenerationAdmission.Outcome) async {
+    /// Adding capacity waits for nothing, so a worker takes the current release if the former one is not to be had.
+    private func keepBehindControlPlanes(_ admitted: inout GenerationAdmission.Outcome) async throws {
         let fresh = admitted.inputs
         do {
             guard let behind = try await ServedRelease(store: run.store, fresh: fresh).inputs() else { return }
@@ -160,6 +186,7 @@ struct GenerationRun {
             admitted.inputs = behind
             admitted.obstacle = DisruptiveChange(from: behind.config, to: fresh.config)?.failure(of: fresh)
         } catch {
+            if case StoreError.unavailable = error { throw Failure(acquiringFrom: run.store.url, error) }
             Console.error("nodeup: warning: this worker may get ahead of the control planes: \(error)")
         }
     }
@@ -224,8 +251,8 @@ struct GenerationRun {
 
     /// Leaves the packages to their unit; if that fails, an ordinary run installs them, or returns why it cannot.
     private func installLastPackages(of inputs: NodeInputs, waitingUpTo limit: Duration) async throws -> RunResult? {
-        let packages = try DeferredPackages(of: inputs, on: node, clock: ContinuousClock())
-        if try await packages.delegate(with: SubprocessRunner(), waitingUpTo: limit) { return nil }
+        let packages = try DeferredPackages(of: inputs, on: node, clock: run.options.clock)
+        if try await packages.delegate(with: run.runner, waitingUpTo: limit) { return nil }
         var run = run
         run.isFirstBoot = false
         run.defersPackages = false
@@ -241,7 +268,7 @@ struct GenerationRun {
         result.health = (isStillValid ? last : nil) ?? HealthReport(.unknown)
         if loader.stage == .new {
             let advice = MachineAdvice(for: inputs.boot.clusterName, inputs.config.facts)
-            try await KubeletHealth(node: trial.node, http: CurlClient(), clock: trial.clock).wait(
+            try await KubeletHealth(node: trial.node, http: trial.context(inputs).http, clock: trial.clock).wait(
                 on: inputs.boot,
                 advice: advice
             )

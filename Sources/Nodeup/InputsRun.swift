@@ -11,11 +11,12 @@ import StateStore
 
 /// Seals a machine's inputs, downloads their files, and runs their tasks.
 struct InputsRun {
-    let node: LiveNode
+    let node: any NodeWriter
     let store: any StateStore
     let reporter: StatusReporter
     var request: ListRun.Request
     let options: ConvergeOptions
+    var runner: any CommandRunner = SubprocessRunner()
     /// The digests of the files that the machine's image was baked with, by name.
     var baked: [String: String] = [:]
     /// Whether the downloads are tasks beside the others, and what no pod needs comes last.
@@ -115,7 +116,7 @@ struct InputsRun {
         for task in try NodeRequirements(former).images { names.formUnion(try await task.identifiers(on: node)) }
         for task in try NodeRequirements(inputs).images { names.subtract(try await task.identifiers(on: node)) }
         for name in names {
-            _ = await SubprocessRunner().output(
+            try await runner.succeeds(
                 "ctr",
                 "--namespace=k8s.io",
                 "images",

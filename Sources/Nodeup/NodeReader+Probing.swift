@@ -1,20 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import NodeOS
 import SystemPackage
 
 extension NodeReader {
-    /// The words of each line that has any; none if the file cannot be read.
-    func table(_ path: FilePath) async -> [[String]] {
-        ByteString(bytes: (try? await read(path)) ?? []).legible.table
-    }
+    /// The words of each line that has any; none if there is no such file.
+    func table(_ path: FilePath) async throws -> [[String]] { try await text(behind: path)?.table ?? [] }
 
-    func distribution() async -> OSRelease {
-        OSRelease(parsing: ByteString(bytes: (try? await read("/etc/os-release")) ?? []).legible)
+    func distribution() async throws -> OSRelease {
+        OSRelease(parsing: try await text(behind: "/etc/os-release") ?? "")
     }
 
     /// Whether the machine has a major release of a distribution, a later one, or its rolling release.
-    func runs(_ id: String, from major: Int) async -> Bool {
-        let release = await distribution()
+    func runs(_ id: String, from major: Int) async throws -> Bool {
+        let release = try await distribution()
         return release.id == id && Int(release.version.prefix(while: \.isNumber)) ?? .max >= major
     }
 
@@ -29,8 +28,8 @@ extension NodeReader {
     }
 
     /// Whether one of the machine's interfaces has an IPv4 address.
-    func hasAddress(_ address: String) async -> Bool {
-        let lines = await table("/proc/net/fib_trie")
+    func hasAddress(_ address: String) async throws -> Bool {
+        let lines = try await table("/proc/net/fib_trie")
         guard let start = lines.lastIndex(of: ["|--", address]) else { return false }
         return lines[(start + 1)...].prefix { $0[0].hasPrefix("/") }.contains(["/32", "host", "LOCAL"])
     }
@@ -44,8 +43,27 @@ extension String {
 }
 
 extension CommandRunner {
-    /// The output of a program; `nil` if it fails or is not installed.
-    func output(_ program: String, _ arguments: String...) async -> String? {
-        try? await run(Command(program, arguments, outputLimit: 256 << 20))
+    /// The output of a program, which has to succeed; `nil` if it is not installed.
+    func output(_ program: String, _ arguments: String...) async throws -> String? {
+        try await ifInstalled { try await run(Command(program, arguments, outputLimit: 256 << 20)) }
+    }
+
+    /// Whether a program is installed and ends well; one that cannot be run to its end is an error.
+    @discardableResult
+    func succeeds(_ program: String, _ arguments: String...) async throws -> Bool {
+        try await ifInstalled { try await result(of: Command(program, arguments)) }?.code == 0
+    }
+
+    /// Whether `iptables --check` finds its rule; the codes above 2 say that it could not look.
+    func findsRule(_ check: Command) async throws -> Bool {
+        let result = try await result(of: check)
+        guard result.code <= 2 else { throw check.failure(result, code: "command-failed", .transient) }
+        return result.code == 0
+    }
+
+    private func ifInstalled<Value>(_ run: () async throws -> Value) async throws -> Value? {
+        do { return try await run() } catch let failure as Failure where failure.code == "command-not-found" {
+            return nil
+        }
     }
 }

@@ -33,7 +33,7 @@ struct NodeRun {
     func plan(_ request: ListRun.Request) async throws -> Plan {
         let node = LiveNode()
         let boot = try await boot(on: node)
-        let sealed = try await SealedInputs(node: node).read()
+        let sealed = try await SealedInputs.read(from: node)
         let loader = try await inputLoader(boot, try openStore(boot.store), node)
         var outcome = try await loader.run(sealed: sealed, clock: ContinuousClock())
         if let sealed, sealed.boot == boot, loader.stage != .new,
@@ -99,15 +99,20 @@ struct NodeRun {
     }
 
     /// A newer generation takes the place of one whose trial or downloads it has ended.
-    private func converge(_ boot: BootConfig, with run: InputsRun) async throws -> RunResult {
+    func converge(
+        _ boot: BootConfig,
+        with run: InputsRun,
+        makeTrial: SettingsTrial.Maker = SettingsTrial.init
+    ) async throws -> RunResult {
         await run.reporter.recall()
         var tried = 0
         while true {
-            let loader = try await inputLoader(boot, run.store, run.node)
+            let loader = try await inputLoader(boot, run.store, run.node, now: run.options.now)
             let result: RunResult
             // Once it has been a node, its pods run however this ends.
             do {
-                result = try await GenerationRun(with: loader, run, isAttended: isAttended).converge(after: tried)
+                result = try await GenerationRun(with: loader, run, isAttended: isAttended)
+                    .converge(after: tried, makeTrial: makeTrial)
             } catch let error where loader.stage != .new {
                 try? await NodeStage.noteConverged(on: run.node)
                 throw error
@@ -127,14 +132,18 @@ struct NodeRun {
         )
     }
 
-    private func inputLoader(_ boot: BootConfig, _ store: any StateStore, _ node: LiveNode) async throws -> InputLoader
-    {
+    private func inputLoader(
+        _ boot: BootConfig,
+        _ store: any StateStore,
+        _ node: any NodeReader,
+        now: @escaping @Sendable () -> Date = { Date() }
+    ) async throws -> InputLoader {
         InputLoader(
             boot: boot,
             store: store,
             facts: try await NodeFactsProbe.observe(node),
             readerKey: { try await MachineSecrets.key(on: node) },
-            now: { Date() },
+            now: now,
             machineKey: try await MachineKeyFile(on: node).read(),
             stage: try await NodeStage(on: node)
         )

@@ -32,8 +32,8 @@ struct RetryPause {
     func keep(beforeRestart number: Int, publish: ([UInt8]) -> Void) async throws {
         var length = Self.length(beforeRestart: number)
         // A place in a wave is lost after three minutes, and other machines wait for it until then.
-        if await !MachineGateSite.note(on: node).isSettled { length = min(length, .seconds(45)) }
-        let last = try? AgentStatus(parsing: await node.read(StatusReporter.journal))
+        if await !MachineGateSite.isSettled(on: node) { length = min(length, .seconds(45)) }
+        let last = await StatusReporter.last(on: node)
         guard length > .zero, last?.phase != .converged else { return }
         if let last, let report = await StatusReporter.note(status(after: last, length), on: node) { publish(report) }
         try await clock.sleep(for: length)

@@ -16,8 +16,8 @@ extension RunLock {
     }
 
     /// Whether this process is converging the tree now; the process ID alone may have been reused.
-    static func isHeld(below root: FilePath, by pid: Int32) -> Bool {
-        guard let snapshot = try? look(below: root) else { return false }
+    static func isHeld(below root: FilePath, by pid: Int32) throws -> Bool {
+        let snapshot = try look(below: root)
         return snapshot.isHeld && snapshot.owner == " (pid \(pid))"
     }
 

@@ -43,10 +43,10 @@ struct ChangeGateTests {
             files.putDirectory("/var/lib/kopslite")
             files.put(reader, at: FilePath(ReaderKey.path))
         }
-        var site = MachineGateSite(node: node, clock: clock, isReady: { serves })
         var config = old.config
         config.instanceGroup = name
-        if name.hasPrefix("c") { site.board = TrialBoard(of: config, in: store, on: node) }
+        let board = name.hasPrefix("c") ? TrialBoard(of: config, in: store, on: node) : nil
+        let site = try await MachineGateSite(node: node, clock: clock, board: board) { serves }
         return ChangeGate(of: name, role: name.hasPrefix("c") ? .controlPlane : .node, at: site, api: api, clock: clock)
     }
 
@@ -262,6 +262,8 @@ struct ChangeGateTests {
         }
         #expect(try await decision(a, urgent(minor("1.31.0")), servedMinor: 31) == "proceeds")
         #expect(try await decision(machine("c1"), urgent(minor("1.29.0"))) == "needs an operator")
+        #expect(try await decision(machine("c1"), urgent(minor("1.32.0"))) == "needs an operator")
+        #expect(try await decision(machine("c1"), minor("1.32.0"), Self.booting) == "needs an operator")
         #expect(try await decision(machine("c1"), urgent(minor("1.31.0"))) == "proceeds")
     }
 

@@ -97,7 +97,7 @@ import Turns
         let scene = try await Scene()
         try await scene.publish()
         #expect(try await scene.runs())
-        #expect(await FollowRun.lastAttempt(on: scene.node)?.generation == 2)
+        #expect(try await FollowRun.lastAttempt(on: scene.node)?.generation == 2)
         try await scene.report(.converged, TrialCode.waiting)
         await scene.node.change { $0.put("", at: DoorbellRun.marker) }
         let before = await scene.store.requests.count

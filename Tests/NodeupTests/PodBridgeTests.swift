@@ -34,7 +34,7 @@ import Testing
         let node = FakeNode(machine)
         let programs = TestPrograms(["ip -json": bridge("100.96.1.1", state: state)])
         var network = PodNetwork(node: node, runner: programs, pods: try #require(IPv4CIDR("100.96.0.0/11")))
-        network.linkMTU = await LinkMTU.of("10.0.0.7", on: node)
+        network.linkMTU = try await LinkMTU.of("10.0.0.7", on: node)
         network.declaredMTU = declared
         try await network.converge(try routes())
         return try JSONValue(parsing: try await node.read(CNIConfiguration.path))["plugins"]?[0]?["mtu"]

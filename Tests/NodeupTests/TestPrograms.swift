@@ -13,7 +13,10 @@ final class TestPrograms: CommandRunner {
     ///
     /// With a machine, the lines of a batch file on it count as commands, and fail the batch after all have run.
     init(_ answers: [String: String?] = [:], batchesOn node: (any NodeReader)? = nil) {
-        (self.answers, self.node) = (answers, node)
+        // A machine without links still lists them.
+        self.answers =
+            answers.keys.contains { $0.hasPrefix("ip -json") } ? answers : answers.merging(["ip -json": "[]"]) { $1 }
+        self.node = node
     }
 
     var lines: [String] { log.withLock { $0 } }

@@ -34,11 +34,11 @@ struct Downloads {
         _ assets: [String: Asset],
         for inputs: NodeInputs,
         from store: any StateStore,
-        to node: LiveNode
+        to node: any NodeWriter
     ) async throws {
         try await fetch(assets, allowedBy: inputs.lock)
         for asset in assets.values where !asset.isInStore {
-            await node.remember(asset.sha256, of: Self.path(of: asset))
+            await (node as? LiveNode)?.remember(asset.sha256, of: Self.path(of: asset))
         }
         let agents = StoredAgents(store: store, layout: ClusterLayout(clusterName: inputs.config.clusterName))
         for agent in assets.values where agent.isInStore {

@@ -14,10 +14,17 @@ enum MachineProxy {
     }
 
     /// That of the generation which the machine follows, or before the first one that of its boot configuration.
+    ///
+    /// If the former cannot be read, the process keeps its proxy, or takes the latter, so that it can still report that.
     static func read(on node: any NodeReader, boot: FilePath = FilePath(BootConfig.path)) async -> EgressProxy? {
-        if let sealed = try? await SealedInputs.read(from: node) { return sealed.config.egressProxy }
-        guard let bytes = try? await node.read(boot) else { return nil }
-        return (try? JSONDecoder().decode(Boot.self, from: Data(bytes)))?.egressProxy
+        do {
+            if let sealed = try await SealedInputs.read(from: node) { return sealed.config.egressProxy }
+        } catch {
+            // Lists of tasks need neither root nor a proxy.
+            if (error as? Failure)?.code != "permission-denied" { Console.warn(error) }
+            if let present = EgressProxy.current { return present }
+        }
+        do { return (try await node.note(at: boot) as Boot?)?.egressProxy } catch { return EgressProxy.current }
     }
 
     /// Changes this process to another proxy, and returns why the present one stays.

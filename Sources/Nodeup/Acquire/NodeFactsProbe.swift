@@ -13,9 +13,9 @@ enum NodeFactsProbe {
             isContainer: try await node.status(of: "/run/systemd/container") != nil,
             conntrackWritable: try await isWritable("/proc/sys/net/netfilter/nf_conntrack_max", on: node)
         )
-        (facts.resolverFile, facts.podResolver) = await ResolverProbe(node: node).observe()
+        (facts.resolverFile, facts.podResolver) = try await ResolverProbe(node: node).observe()
         if try await node.status(of: NodePaths.rootKubeconfig)?.kind == .regular { facts.hasOwnKubeconfig = true }
-        if await node.runs("debian", from: 13) { facts.hasDockerCLIPackage = true }
+        if try await node.runs("debian", from: 13) { facts.hasDockerCLIPackage = true }
         if try await node.status(of: NodePaths.gossipConfiguration) != nil { facts.hasGossipAgent = true }
         if try await !hasRuntimePackage(node) { facts.lacksRuntimePackages = true }
         facts.timeService = try await timeService(of: node)
@@ -25,7 +25,7 @@ enum NodeFactsProbe {
 
     /// As in kops, 131,072 entries for each processor; before its module is loaded, the kernel would choose up to twice that.
     private static func conntrackEntries(of node: any NodeReader) async throws -> Int {
-        let processors = await node.table("/proc/cpuinfo").count { $0.first == "processor" }
+        let processors = try await node.table("/proc/cpuinfo").count { $0.first == "processor" }
         let present = try await node.sysctl("net.netfilter.nf_conntrack_max").flatMap { Int($0) }
         return max(131_072 * max(processors, 2), present ?? 0)
     }

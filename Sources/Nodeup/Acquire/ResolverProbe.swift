@@ -15,19 +15,19 @@ struct ResolverProbe {
     ]
 
     /// Another file of the machine, or what to write into one; neither if `/etc/resolv.conf` is fit for pods.
-    func observe() async -> (file: String?, resolver: PodResolver?) {
-        let own = await servers(in: "/etc/resolv.conf")
+    func observe() async throws -> (file: String?, resolver: PodResolver?) {
+        let own = try await servers(in: "/etc/resolv.conf")
         if Self.areFit(own) { return (nil, nil) }
         // kubelet reads it for each pod, and so follows DHCP.
-        if own.contains("127.0.0.53"), Self.areFit(await servers(in: Self.resolved)) {
+        if own.contains("127.0.0.53"), Self.areFit(try await servers(in: Self.resolved)) {
             return (Self.resolved.string, nil)
         }
         var sources = [own]
-        for file in Self.upstreamFiles { sources.append(await servers(in: file)) }
-        sources.append(await dnsmasq())
-        sources.append(await unbound())
+        for file in Self.upstreamFiles { sources.append(try await servers(in: file)) }
+        sources.append(try await dnsmasq())
+        sources.append(try await unbound())
         let found = sources.map { $0.filter(Self.isReachable) }.first { !$0.isEmpty } ?? []
-        let settings = await node.table("/etc/resolv.conf").filter { $0[0] == "search" || $0[0] == "options" }
+        let settings = try await node.table("/etc/resolv.conf").filter { $0[0] == "search" || $0[0] == "options" }
         return (nil, PodResolver(servers: found, settings: settings.map { $0.joined(separator: " ") }))
     }
 
@@ -41,27 +41,27 @@ struct ResolverProbe {
         return bytes[15] > 1 || bytes.dropLast().contains { $0 != 0 }
     }
 
-    private func servers(in file: FilePath) async -> [String] {
-        await node.table(file).filter { $0.count > 1 && $0[0] == "nameserver" }.map { $0[1] }
+    private func servers(in file: FilePath) async throws -> [String] {
+        try await node.table(file).filter { $0.count > 1 && $0[0] == "nameserver" }.map { $0[1] }
     }
 
     /// Those for all domains on port 53; the others have more than an address in their line.
-    private func dnsmasq() async -> [String] {
+    private func dnsmasq() async throws -> [String] {
         var found: [String] = []
-        for line in await lines(of: "/etc/dnsmasq.conf", and: "/etc/dnsmasq.d") {
+        for line in try await lines(of: "/etc/dnsmasq.conf", and: "/etc/dnsmasq.d") {
             let parts = line[0].split(separator: "=").map(String.init)
             guard parts.count == 2 else { continue }
-            if parts[0] == "resolv-file" { found += await servers(in: FilePath(parts[1])) }
+            if parts[0] == "resolv-file" { found += try await servers(in: FilePath(parts[1])) }
             if parts[0] == "server", IPv4Address(parts[1]) != nil { found.append(parts[1]) }
         }
         return found
     }
 
     /// The forwarders of the root zone on port 53.
-    private func unbound() async -> [String] {
+    private func unbound() async throws -> [String] {
         var found: [String] = []
         var zone = ""
-        for line in await lines(of: "/etc/unbound/unbound.conf", and: "/etc/unbound/unbound.conf.d")
+        for line in try await lines(of: "/etc/unbound/unbound.conf", and: "/etc/unbound/unbound.conf.d")
         where line.count > 1 {
             let value = String(line[1].filter { $0 != "\"" })
             if line[0] == "name:" { zone = value }
@@ -70,9 +70,9 @@ struct ResolverProbe {
         return found
     }
 
-    private func lines(of file: FilePath, and directory: FilePath) async -> [[String]] {
-        var lines = await node.table(file)
-        for name in (try? await node.list(directory)) ?? [] { lines += await node.table(directory.appending(name)) }
+    private func lines(of file: FilePath, and directory: FilePath) async throws -> [[String]] {
+        var lines = try await node.table(file)
+        for name in try await node.list(directory) { lines += try await node.table(directory.appending(name)) }
         return lines
     }
 }

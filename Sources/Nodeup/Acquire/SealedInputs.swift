@@ -10,20 +10,46 @@ import SystemPackage
 struct SealedInputs {
     let node: any NodeWriter
 
-    /// The sealed inputs; `nil` if there are none or this nodeup cannot parse them.
-    func read() async throws -> NodeInputs? { try await Self.read(from: node) }
+    static let damageCode = "inputs-damaged"
 
-    /// The sealed inputs, for callers that must not change the machine.
+    /// The sealed inputs; `nil` if there are none.
+    ///
+    /// - Throws: ``Failure`` `inputs-damaged`, or the reason why the file cannot be read.
     static func read(from node: any NodeReader) async throws -> NodeInputs? {
-        guard try await node.status(of: NodeInputs.path) != nil else { return nil }
-        guard let bytes = try? await node.read(NodeInputs.path) else { return nil }
+        try await node.record(at: NodeInputs.path).map(decode)
+    }
+
+    private static func decode(_ bytes: [UInt8]) throws -> NodeInputs {
         try StoredFormat.check(bytes, of: NodeInputs.path)
-        return try? JSONDecoder().decode(NodeInputs.self, from: Data(bytes))
+        // The decoder's message could quote a secret.
+        if let inputs = try? JSONDecoder().decode(NodeInputs.self, from: Data(bytes)) { return inputs }
+        throw Failure(
+            .permanent,
+            code: "inputs-damaged",
+            "\(NodeInputs.path) cannot be parsed, so nodeup cannot tell what a generation would change",
+            hint: "drain the node and run nodeup apply on it, or publish a generation with \(Urgency.option)"
+        )
+    }
+
+    /// Waits until the sealed inputs meet a condition; those that cannot be read change nothing.
+    static func wait(on node: any NodeReader, until isMet: (NodeInputs) -> Bool) async throws {
+        var known: [UInt8] = []
+        var said = ""
+        while true {
+            try await ContinuousClock().sleep(for: .seconds(2))
+            do {
+                guard let bytes = try await node.record(at: NodeInputs.path), bytes != known else { continue }
+                known = bytes
+                if isMet(try decode(bytes)) { return }
+            } catch let failure as Failure where failure.code != "format-newer" {
+                if exchange(&said, with: failure.code) != failure.code { Console.warn(failure) }
+            }
+        }
     }
 
     /// The sealed inputs, for a command of nodeup's that cannot work without them.
     ///
-    /// - Throws: ``Failure`` `nothing-sealed`, or `no-boot-config` on a machine that belongs to no cluster.
+    /// - Throws: ``Failure`` `nothing-sealed`, `inputs-damaged`, or `no-boot-config` on a machine that belongs to no cluster.
     static func required(
         on node: any NodeReader,
         by command: String,
@@ -31,7 +57,7 @@ struct SealedInputs {
     ) async throws -> NodeInputs {
         if let inputs = try await read(from: node) { return inputs }
         let boot = FilePath(BootConfig.path)
-        if try await node.status(of: NodeInputs.path) == nil, try await node.status(of: boot) == nil {
+        if try await node.status(of: boot) == nil {
             throw Failure(
                 .permanent,
                 code: "no-boot-config",
@@ -43,7 +69,7 @@ struct SealedInputs {
         throw Failure(
             .permanent,
             code: "nothing-sealed",
-            "\(NodeInputs.path) is missing or cannot be parsed, so \(consequence)",
+            "\(NodeInputs.path) is missing, so \(consequence)",
             hint: "nodeup apply"
         )
     }

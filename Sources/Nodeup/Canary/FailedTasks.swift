@@ -11,14 +11,11 @@ enum FailedTasks {
     static let path: FilePath = "/var/lib/kopslite/failed-tasks.json"
 
     /// A file that is damaged excuses nothing.
-    static func read(on node: any NodeReader) async -> [String] {
-        (try? await JSONDecoder().decode([String].self, from: Data(node.read(path)))) ?? []
-    }
+    static func read(on node: any NodeReader) async throws -> [String] { try await node.note(at: path) ?? [] }
 
     /// A full disk may be why they have failed, and must not hide that.
     static func note(_ report: ConvergeReport, on node: any NodeWriter) async {
         let names = report.rootFailures.map(\.id.name)
-        guard await read(on: node) != names else { return }
         if names.isEmpty {
             try? await node.remove(path)
         } else {

@@ -68,10 +68,10 @@ struct Fallback: Codable, Sendable {
     }
 
     static func read(on node: any NodeReader) async throws -> Self? {
-        guard let text = try await node.text(at: path) else { return nil }
-        try StoredFormat.check(Array(text.utf8), of: path)
+        guard let bytes = try await node.record(at: path) else { return nil }
+        try StoredFormat.check(bytes, of: path)
         do {
-            return try JSONDecoder().decode(Self.self, from: Data(text.utf8))
+            return try JSONDecoder().decode(Self.self, from: Data(bytes))
         } catch {
             throw Failure(
                 .permanent,

@@ -47,9 +47,10 @@ struct GenerationAdmission {
     func decide() async throws -> Outcome {
         var seen = GateObservation(of: try await offer(), at: position, bootTime: try await Self.bootTime(on: run.node))
         seen.isStarting = stage != .serving
-        seen.isAtBoot = stage == .booted
+        // An only control plane would otherwise take any release at a boot.
+        seen.isAtBoot = stage == .booted && !fresh.config.skipsMinor(after: former.config)
         seen.isAttended = isAttended
-        seen.previousLook = await FollowRun.lastLook(before: fresh.followed.manifest, on: run.node)
+        seen.previousLook = try await FollowRun.lastLook(before: fresh.followed.manifest, on: run.node)
         if let fallback, fallback.isRunning {
             seen.trial = .init(
                 wayBack: try TrialSettings(fallback.config).revocableDigest,
@@ -100,7 +101,12 @@ struct GenerationAdmission {
     private func servedMinor() async -> Int? {
         guard fresh.config.role == .node, fresh.config.minor != former.config.minor else { return nil }
         let layout = ClusterLayout(clusterName: fresh.boot.clusterName)
-        return try? await APIEndpoints(store: run.store, layout: layout).oldestMinor(for: fresh.config)
+        do {
+            return try await APIEndpoints(store: run.store, layout: layout).oldestMinor(for: fresh.config)
+        } catch {
+            Console.error("nodeup: warning: cannot tell which release the API servers have: \(error)")
+            return nil
+        }
     }
 
     /// Gets all that the generation needs from elsewhere; `nil` if that has succeeded, or a newer one has come.
@@ -136,7 +142,7 @@ struct GenerationAdmission {
         {
             Console.error("nodeup: warning: \(failure.chain)")
         }
-        let outcome = try await SettingsCheck(of: fresh, after: former, on: run.node, forgets: isAttended).run(
+        let outcome = try await SettingsCheck(of: fresh, after: former, with: run, forgets: isAttended).run(
             fresh,
             after: former
         )

@@ -22,9 +22,12 @@ final class GenerationWatch: Sendable {
         let layout = ClusterLayout(clusterName: inputs.boot.clusterName)
         let reader = GenerationReader(store: store, layout: layout, trust: trust)
         while !hasNewer, (try? await Task.sleep(for: Self.interval)) != nil {
-            // The next run reports a store that cannot be read.
-            guard let head = try? await reader.head()?.head else { continue }
-            if head.generation > max(inputs.followed.number, tried) { found.withLock { $0 = head.generation } }
+            do {
+                guard let head = try await reader.head()?.head else { continue }
+                if head.generation > max(inputs.followed.number, tried) { found.withLock { $0 = head.generation } }
+            } catch {
+                // The trial goes on, and the next run reports a store that cannot be read.
+            }
         }
     }
 

@@ -30,6 +30,16 @@ extension Offer {
         case nil: break
         }
         guard let before = former.config.minor, let minor = fresh.config.minor else { return }
-        breaksVersionOrder = fresh.config.role == .controlPlane ? minor < before : minor > max(before, servedMinor ?? 0)
+        breaksVersionOrder =
+            fresh.config.role == .controlPlane
+            ? minor < before || fresh.config.skipsMinor(after: former.config) : minor > max(before, servedMinor ?? 0)
+    }
+}
+
+extension NodeConfig {
+    /// Whether a control plane would leave out a minor release, which Kubernetes does not support.
+    func skipsMinor(after former: NodeConfig) -> Bool {
+        guard role == .controlPlane, let minor, let before = former.minor else { return false }
+        return minor > before + 1
     }
 }

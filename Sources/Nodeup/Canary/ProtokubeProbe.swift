@@ -12,33 +12,39 @@ enum ProtokubeProbe {
     /// Longer than a machine waits for the API, so that an outage is not blamed on protokube.
     private static let timeout = Duration.seconds(200)
 
-    static func status(on node: any NodeReader) async -> AgentStatus? {
-        try? await AgentStatus(parsing: node.read(journal))
+    static func status(on node: any NodeReader) async throws -> AgentStatus? {
+        try await node.record(at: journal).flatMap { try? AgentStatus(parsing: $0) }
     }
 
     /// When the protokube has started that works; `nil` if none does.
     ///
     /// Some steps may wait for other control planes, which in turn wait for the end of this trial.
-    static func start(on node: any NodeReader) async -> Date? {
-        guard let status = await status(on: node) else { return nil }
+    static func start(on node: any NodeReader) async throws -> Date? {
+        guard let status = try await status(on: node) else { return nil }
         return status.phase == .converged || status.tasksDone * 2 > status.tasksTotal ? status.started : nil
     }
 
     static func symptoms(of inputs: NodeInputs, since fallback: Fallback, on node: any NodeReader) async -> [Symptom] {
         guard let former = fallback.protokubeStart,
-            fallback.config.assets["protokube"]?.sha256 != inputs.config.assets["protokube"]?.sha256,
-            await start(on: node) ?? former == former
+            fallback.config.assets["protokube"]?.sha256 != inputs.config.assets["protokube"]?.sha256
         else { return [] }
+        let isUnknown: Bool
+        do {
+            guard try await start(on: node) ?? former == former else { return [] }
+            isUnknown = try await status(on: node)?.failure?.code.hasPrefix("store-") == true
+        } catch {
+            Console.warn(error)
+            isUnknown = true
+        }
         let failure = Failure(
             .transient,
             code: "protokube-unproven",
             "the new protokube does not get through its steps",
             hint: "see journalctl -u protokube on the machine"
         )
-        let lacksStore = await status(on: node)?.failure?.code.hasPrefix("store-") == true
         return [
             Symptom(
-                lacksStore ? .unknown : .fault(after: timeout),
+                isUnknown ? .unknown : .fault(after: timeout),
                 of: "protokube's steps",
                 failure,
                 concernsSettings: true

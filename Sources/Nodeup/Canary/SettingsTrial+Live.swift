@@ -10,16 +10,17 @@ import Peers
 import Turns
 
 extension SettingsTrial {
+    typealias Maker = (NodeInputs, NodeConfig?, InputsRun, GenerationWatch) async throws -> SettingsTrial
+
     /// The trial of a real machine, which has run with `former` so far.
-    init(of inputs: NodeInputs, after former: NodeConfig?, with run: InputsRun, watch: GenerationWatch) {
+    init(of inputs: NodeInputs, after former: NodeConfig?, with run: InputsRun, watch: GenerationWatch) async throws {
         var run = run
         let node = run.node
         let boot = inputs.boot
         let turn = Self.turn(of: inputs, after: former ?? inputs.config, on: node)
         let admission = TrialAdmission(of: boot.instance, at: boot.address, role: inputs.config.role, turn: turn)
-        var site = MachineGateSite(node: node, clock: ContinuousClock())
-        if inputs.config.hasSeveralControlPlanes { site.board = TrialBoard(of: inputs.config, in: run.store, on: node) }
-        site.isReady = {
+        let board = inputs.config.hasSeveralControlPlanes ? TrialBoard(of: inputs.config, in: run.store, on: node) : nil
+        let site = try await MachineGateSite(node: node, clock: ContinuousClock(), board: board) {
             let probe = ControlPlaneProbe(of: former ?? inputs.config, on: node, http: CurlClient())
             return (try? await probe.client(at: boot.address).healthz()) != nil
         }
@@ -49,7 +50,11 @@ extension SettingsTrial {
     }
 
     /// Each request has a connection of its own, since the trial may have cut the last one.
-    private static func turn(of inputs: NodeInputs, after former: NodeConfig, on node: LiveNode) -> ControlPlaneTurn {
+    private static func turn(
+        of inputs: NodeInputs,
+        after former: NodeConfig,
+        on node: any NodeReader
+    ) -> ControlPlaneTurn {
         guard inputs.config.role == .controlPlane else {
             let api = AgentTurnAPI { try await inputs.apiClient(on: node, http: CurlClient()) }
             return ControlPlaneTurn(api: api) { Date() }

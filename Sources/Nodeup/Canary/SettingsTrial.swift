@@ -43,9 +43,9 @@ struct SettingsTrial {
     /// What to go back to; a machine that has just booted has no symptoms yet that could be told from its start.
     func fallback(to sealed: NodeInputs, stage: NodeStage) async throws -> Fallback {
         var fallback = Fallback(to: sealed, earlierSymptoms: try await symptoms(of: sealed, at: stage))
-        fallback.earlierFailures = await FailedTasks.read(on: node)
+        fallback.earlierFailures = try await FailedTasks.read(on: node)
         fallback.links = try await reachability.links(sealed).filter(\.value).map(\.key)
-        if stage == .serving { fallback.protokubeStart = await ProtokubeProbe.start(on: node) }
+        if stage == .serving { fallback.protokubeStart = try await ProtokubeProbe.start(on: node) }
         return fallback
     }
 
@@ -67,7 +67,7 @@ struct SettingsTrial {
     /// Tries some inputs; nodeup itself is only upgraded, or confirmed, if they are those of the current generation.
     func run(_ inputs: NodeInputs, keeping fallback: Fallback, areCurrent: Bool = true) async throws -> RunResult {
         var fallback = fallback
-        if fallback.rollback?.isFinished == true { fallback.earlierFailures = await FailedTasks.read(on: node) }
+        if fallback.rollback?.isFinished == true { fallback.earlierFailures = try await FailedTasks.read(on: node) }
         fallback.rollback = nil
         try await fallback.write(on: node)
         await reporter.note(fallback)
@@ -276,7 +276,8 @@ struct SettingsTrial {
             if let error = await ServiceLog.lastError(of: unit, with: context.runner), cause.code == "unit-failed" {
                 cause.message = "\(unit) does not stay up: \(error)"
             }
-            guard cause.code != "plan-outdated" else { continue }
+            // A disk that fails says nothing about the settings.
+            guard !["plan-outdated", "input-output-error", "filesystem-damaged"].contains(cause.code) else { continue }
             attempt.cause = cause
             attempt.outcome.fault = .other
             return attempt

@@ -16,7 +16,7 @@ struct UrgentWait {
 
     /// Lets protokube restart the static pods, once their manifests are those of the urgent generation.
     static func release(podsOf inputs: NodeInputs, on node: any NodeWriter) async throws {
-        guard await MachineGateSite.note(on: node).urgent?.generation == inputs.followed.number else { return }
+        guard try await MachineGateSite.note(on: node).urgent?.generation == inputs.followed.number else { return }
         try await node.write([], to: NodePaths.urgentTrial, attributes: FileAttributes(mode: 0o644))
     }
 

@@ -115,10 +115,8 @@ struct BakeCommand: AsyncParsableCommand {
     {
         if let entry = try await resolver.resolve(request) { return entry }
         let node = LiveNode()
-        guard let path = try? await node.resolve("/proc/self/exe").removingLastComponent().appending(request.name),
-            let sha256 = try? await node.sha256(of: path)
-        else { return nil }
-        return request.entry(sha256: sha256, at: "file://\(path)")
+        let path = try await node.resolve("/proc/self/exe").removingLastComponent().appending(request.name)
+        return try await node.sourceSHA256(of: path).map { request.entry(sha256: $0, at: "file://\(path)") }
     }
 
     private func key() throws -> DocumentKey {

@@ -23,29 +23,33 @@ struct DiscoveryCommand: AsyncParsableCommand {
         while true {
             let inputs = try await SealedInputs.required(on: node, by: "discovery", for: "there is no API to reach")
             let known = try await KnownEndpoints(in: NodePaths.knownEndpoints, on: node)
-            let follower = EndpointFollower(try await setup(for: inputs, on: node), knowing: known)
+            let setup = await setup(for: inputs, on: node)
+            let follower = EndpointFollower(setup, knowing: known)
             try await follower.start()
             Notifier().ready("following the API servers of \(inputs.boot.clusterName)")
             try await withThrowingTaskGroup { group in
                 group.addTask { try await follower.run(on: ContinuousClock()) }
                 // A new generation may bring other keys, and often other servers.
-                var bytes: [UInt8] = []
-                while true {
-                    try await ContinuousClock().sleep(for: .seconds(3))
-                    guard let found = try? await node.read(NodeInputs.path), found != bytes else { continue }
-                    bytes = found
-                    if let new = try await SealedInputs.read(from: node), new != inputs { return group.cancelAll() }
-                }
+                group.addTask { try await SealedInputs.wait(on: node) { $0 != inputs } }
+                if setup.keys == [] { group.addTask { try await ContinuousClock().sleep(for: .seconds(60)) } }
+                try await group.next()
+                group.cancelAll()
             }
         }
     }
 
-    private func setup(for inputs: NodeInputs, on node: LiveNode) async throws -> EndpointFollower.Setup {
+    private func setup(for inputs: NodeInputs, on node: LiveNode) async -> EndpointFollower.Setup {
         let (boot, config) = (inputs.boot, inputs.config)
         var setup = EndpointFollower.Setup(keys: config.endpointKeys)
         if config.role == .controlPlane {
-            setup.keys = try (try? await MachineSecrets.key(on: node))?.keys(named: config.readerKeys).map {
-                try $0.endpointKey
+            do {
+                setup.keys = try await MachineSecrets.key(on: node).keys(named: config.readerKeys).map {
+                    try $0.endpointKey
+                }
+            } catch {
+                // With no key at all it keeps the servers that it knows, and `run` tries again.
+                Console.warn(error)
+                setup.keys = config.endpointKeys ?? []
             }
         }
         setup.store = {
@@ -66,7 +70,8 @@ struct DiscoveryCommand: AsyncParsableCommand {
             shared: config.network.apiAddress,
             runner: SubprocessRunner()
         ) {
-            (try? await inputs.nodeIdentity(on: node)) ?? authorities
+            // A server can be probed without a certificate, which a machine that joins has yet to get.
+            do { return try await inputs.nodeIdentity(on: node) } catch { return authorities }
         }
         (setup.seeds, setup.address) = (inputs.apiAddresses, boot.address)
         setup.changed = { try await $0.save(to: NodePaths.knownEndpoints, on: node) }

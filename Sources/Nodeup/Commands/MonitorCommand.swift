@@ -53,8 +53,13 @@ struct MonitorCommand: AsyncParsableCommand {
     private static func answerDoorbell(of inputs: NodeInputs, on node: LiveNode) async {
         let clock = ContinuousClock()
         // A machine that joins has no time to spare for attempts that cannot work yet.
-        while (try? await inputs.nodeIdentity(on: node)) == nil {
-            guard (try? await clock.sleep(for: .seconds(2))) != nil else { return }
+        while true {
+            do {
+                _ = try await inputs.nodeIdentity(on: node)
+                break
+            } catch {
+                guard (try? await clock.sleep(for: .seconds(2))) != nil else { return }
+            }
         }
         // Each connection has a client of its own, as in `nodeup network`, and the authorities of the day.
         let watch = DoorbellWatch(of: inputs.boot.instance) {

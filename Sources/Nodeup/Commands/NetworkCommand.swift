@@ -20,7 +20,11 @@ struct NetworkCommand: AsyncParsableCommand {
             let inputs = try await SealedInputs.required(on: node, by: "network", for: "there are no pods to connect")
             try await withThrowingTaskGroup { group in
                 group.addTask { await Self.connect(inputs, on: node) }
-                try await Self.awaitOtherSettings(than: inputs, on: node)
+                if inputs.config.facts.apiAddress == .perMachine {
+                    group.addTask { try await Self.copyHosts(on: node) }
+                }
+                // Other changes leave the watch alone, or each update would make every machine list the routes.
+                try await SealedInputs.wait(on: node) { !$0.hasSamePodNetwork(as: inputs) }
                 group.cancelAll()
             }
         }
@@ -37,20 +41,17 @@ struct NetworkCommand: AsyncParsableCommand {
         await run.run { try await inputs.apiClient(on: node, http: CurlClient()) }
     }
 
-    /// Keeps kube-proxy's hosts file until the machine's inputs change in a way that the pod network has to follow.
-    ///
-    /// Other changes leave the watch alone, or each update would make every machine list the routes.
-    private static func awaitOtherSettings(than inputs: NodeInputs, on node: LiveNode) async throws {
-        var sealed: [UInt8] = []
+    /// Keeps kube-proxy's hosts file up to date until the task is cancelled.
+    private static func copyHosts(on node: LiveNode) async throws {
         while true {
-            if inputs.config.facts.apiAddress == .perMachine, let found = try? await node.read("/etc/hosts") {
-                let copy = try? await node.read(NodePaths.hostsCopy)
-                if copy != found { try HostsCopy(path: NodePaths.hostsCopy).write(found) }
-            }
+            do {
+                if let found = try await node.readIfPresent("/etc/hosts"),
+                    try await node.readIfPresent(NodePaths.hostsCopy) != found
+                {
+                    try HostsCopy(path: NodePaths.hostsCopy).write(found)
+                }
+            } catch { Console.warn(error) }
             try await ContinuousClock().sleep(for: .seconds(2))
-            guard let found = try? await node.read(NodeInputs.path), found != sealed else { continue }
-            sealed = found
-            if let new = try await SealedInputs.read(from: node), !new.hasSamePodNetwork(as: inputs) { return }
         }
     }
 }

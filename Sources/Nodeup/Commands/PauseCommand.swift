@@ -27,7 +27,9 @@ struct PauseCommand: AsyncParsableCommand {
         let clock = ContinuousClock()
         let pause = RetryPause(node: node, clock: clock, now: { Date() })
         // Whatever keeps reports from the store may also be why the runs fail, so pause even without a publisher.
-        guard let publisher = try? await publisher(on: node) else {
+        let publisher: StatusPublisher
+        do { publisher = try await self.publisher(on: node) } catch {
+            Console.warn(error)
             return try await pause.keep(beforeRestart: restarts) { _ in }
         }
         try await publisher.accompany(on: clock) {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
+import Core
 import NodeBuilders
 import NodeOS
 import SystemPackage
@@ -49,7 +50,8 @@ struct ResetCommand: AsyncParsableCommand {
 
     /// An altered image is all there is to undo on a machine that it has kept from joining.
     static func discardsReceipt(on node: any NodeWriter) async throws -> Bool {
-        do { try await JoinRun.refuseMember(node) } catch { return false }
+        do { try await JoinRun.refuseMember(node) } catch let failure as Failure where failure.code == "already-joined"
+        { return false }
         return try await ImageReceipt.discardIfAltered(on: node)
     }
 

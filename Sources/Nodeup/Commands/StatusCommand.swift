@@ -24,7 +24,7 @@ struct StatusCommand: AsyncParsableCommand {
 
     func run() async throws {
         let node = LiveNode(root: FilePath(root))
-        let history = try await RunHistory(on: node) { RunLock.isHeld(below: FilePath(root), by: $0) }
+        let history = try await RunHistory(on: node) { try RunLock.isHeld(below: FilePath(root), by: $0) }
         let report = try await report(on: node)
         guard history != nil || report != nil else {
             throw Failure(

@@ -64,13 +64,16 @@ struct DoorbellRun: Sendable {
 
     private func waits() async -> Bool { await StatusReporter.newest(on: node)?.failure?.code == TrialCode.waiting }
 
+    /// What cannot be read counts as old, so that `nodeup follow` runs and reports it.
     private func newestGeneration() async -> Int {
-        let applied = await StatusReporter.newest(on: node)?.generation
-        return max(applied ?? 0, await FollowRun.lastAttempt(on: node)?.generation ?? 0)
+        let applied = await StatusReporter.newest(on: node)?.generation ?? 0
+        do { return max(applied, try await FollowRun.lastAttempt(on: node)?.generation ?? 0) } catch { return applied }
     }
 
-    /// During a run, `nodeup follow` does nothing.
-    private func isIdle() async -> Bool { (try? lock().isHeld) == false }
+    /// During a run, `nodeup follow` does nothing; in doubt, changes wait for its timer.
+    private func isIdle() async -> Bool {
+        do { return try !lock().isHeld } catch { return false }
+    }
 
     /// Returns whether the reason was true; `nil` if its operator has stopped it from following.
     private func follow(for reason: DoorbellFilter.Reason) async -> Bool? {

@@ -56,7 +56,7 @@ struct FirewallProbe {
 
     private func metadataSymptoms() async throws -> [Symptom] {
         guard let rule = context.required.metadataRule?.table.first,
-            try await context.runner.result(of: Self.iptables("raw", ["-C"] + rule)).code != 0
+            try await !context.runner.findsRule(Self.iptables("raw", ["-C"] + rule))
         else { return [] }
         return [loss(of: "keeping pods from the metadata service", Self.iptables("raw", ["-I"] + rule))]
     }

@@ -31,7 +31,10 @@ struct HealthCheck {
 
     /// Whether the services are as the last look has found them, which is far cheaper to tell than another look.
     func hasSameServices() async -> Bool {
-        (try? await RunningUnit.read(context.required.units, with: context.runner)) == lastUnits
+        // The look that follows reports an error.
+        do { return try await RunningUnit.read(context.required.units, with: context.runner) == lastUnits } catch {
+            return false
+        }
     }
 
     mutating func look() async -> Diagnosis {

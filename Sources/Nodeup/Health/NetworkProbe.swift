@@ -12,7 +12,7 @@ struct NetworkProbe {
     private var node: any NodeReader { context.node }
 
     func symptoms() async throws -> [Symptom] {
-        var symptoms = await addressSymptoms()
+        var symptoms = try await addressSymptoms()
         for key in context.required.switches where try await node.sysctl(key) != "1" {
             let failure = Failure(
                 .permanent,
@@ -35,9 +35,9 @@ struct NetworkProbe {
         return symptoms + (try await bridgeSymptoms())
     }
 
-    private func addressSymptoms() async -> [Symptom] {
+    private func addressSymptoms() async throws -> [Symptom] {
         let boot = context.inputs.boot
-        guard IPv4Address(boot.address) != nil, await !node.hasAddress(boot.address) else { return [] }
+        guard IPv4Address(boot.address) != nil, try await !node.hasAddress(boot.address) else { return [] }
         let isEnrolled = !context.inputs.config.facts.launching.providesMachines
         let successor =
             isEnrolled ? "reset the host and enroll it again" : "run kopslite update cluster \(boot.clusterName) --yes"
@@ -56,7 +56,7 @@ struct NetworkProbe {
         let folder = FilePath("/sys/class/net").appending(bridge)
         let pods = try await PodAttachment.all(on: node).filter(\.isOnOwnBridge)
         let ports = try await node.list(folder.appending("brif")).map(\.legible)
-        let isDown = await node.table(folder.appending("operstate")) == [["down"]]
+        let isDown = try await node.table(folder.appending("operstate")) == [["down"]]
         return pods.filter { isDown || !ports.contains($0.link) }.map { pod in
             let failure = Failure(
                 .transient,

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import NodeOS
 
 /// Finds in the journal why a service has ended.
@@ -12,7 +13,9 @@ enum ServiceLog {
 
     /// The last error of the last process that has ended, or else its last line with systemd's; `nil` if the journal has none.
     static func lastError(of unit: String, with runner: any CommandRunner) async -> String? {
-        let text = await runner.output("journalctl", "--lines=2000", "--output=cat", "--unit=\(unit)") ?? ""
+        let text =
+            await forHint { try await runner.output("journalctl", "--lines=2000", "--output=cat", "--unit=\(unit)") }
+            ?? ""
         let lines = text.split(separator: "\n")
         let ends = lines.indices.filter { index in
             ["Failed with result", "Deactivated successfully"].contains { lines[index].hasPrefix("\(unit): \($0)") }

@@ -30,8 +30,11 @@ struct StaticPodProbe {
         for path in foreign { symptoms.append(try await symptom(ofForeign: path, beside: handed)) }
         var processes: [[String]] = []
         for name in try await node.list("/proc").map(\.legible) where Int(name) != nil {
-            // A process that cannot be read, or has just ended, proves no pod to run.
-            if let arguments = try? await context.arguments(of: name) { processes.append(arguments) }
+            do { processes.append(try await context.arguments(of: name)) } catch let failure as Failure
+                where ["not-found", "system-error", "permission-denied"].contains(failure.code)
+            {
+                // It has just ended, or is hidden.
+            }
         }
         return symptoms + handed.compactMap { symptom(of: $0, among: processes) }
     }

@@ -19,7 +19,7 @@ struct FirstRun {
         var shown: AgentPhase?
         for _ in 0..<Self.limit {
             try await clock.sleep(for: .seconds(1))
-            guard let status = try? await AgentStatus(parsing: node.read(StatusReporter.journal)) else { continue }
+            guard let status = await StatusReporter.last(on: node) else { continue }
             if status.phase == .converged { return }
             if status.phase == .failed, let failure = status.failure {
                 let hint = [failure.hint, retry].filter { !$0.isEmpty }.joined(separator: "; ")

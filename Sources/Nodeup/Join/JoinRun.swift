@@ -23,7 +23,7 @@ struct JoinRun {
     /// - Throws: ``Failure`` `already-joined`, `join-document-for-another-machine`, and those of the ticket and the store.
     func check() async throws -> [Finding] {
         try await Self.refuseMember(node)
-        guard await node.hasAddress(boot.address) else {
+        guard try await node.hasAddress(boot.address) else {
             throw Failure(
                 .permanent,
                 code: "join-document-for-another-machine",
@@ -90,7 +90,7 @@ struct JoinRun {
     static func refuseMember(_ node: any NodeReader) async throws {
         for path in [FilePath(BootConfig.path), Baseline.path, NodeInputs.path]
         where try await node.status(of: path) != nil {
-            let cluster = (try? await JSONValue(parsing: node.read(path)))?["clusterName"]?.string
+            let cluster = await forHint { try await JSONValue(parsing: node.read(path))["clusterName"]?.string }
             throw Failure(
                 .permanent,
                 code: "already-joined",

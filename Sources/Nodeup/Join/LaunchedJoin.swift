@@ -34,8 +34,8 @@ struct LaunchedJoin {
     private func identity() async throws -> BootConfig {
         var boot = run.document.boot
         let network = IPv4CIDR(run.document.network ?? "")
-        for words in await run.node.table("/proc/net/fib_trie") where words.count == 2 && boot.address.isEmpty {
-            guard IPv4Address(words[1]).map({ network?.contains($0) }) == true, await run.node.hasAddress(words[1])
+        for words in try await run.node.table("/proc/net/fib_trie") where words.count == 2 && boot.address.isEmpty {
+            guard IPv4Address(words[1]).map({ network?.contains($0) }) == true, try await run.node.hasAddress(words[1])
             else { continue }
             boot.address = words[1]
         }
@@ -48,7 +48,7 @@ struct LaunchedJoin {
             )
         }
         if let pattern = boot.placement?.providerID, pattern.contains(JoinDocument.instanceID) {
-            let id = await run.node.table("/var/lib/cloud/data/instance-id").first?.first
+            let id = try await run.node.table("/var/lib/cloud/data/instance-id").first?.first
             boot.placement?.providerID = id.map { pattern.replacing(JoinDocument.instanceID, with: $0) }
         }
         return boot

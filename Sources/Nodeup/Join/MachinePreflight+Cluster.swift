@@ -16,7 +16,7 @@ extension MachinePreflight {
     ) async throws -> [Finding] {
         var found = [try await downloads(config, http: CurlClient())]
         for volume in volumes {
-            if let device = volume.device { found.append(await disk(FilePath(device), for: volume)) }
+            if let device = volume.device { found.append(try await disk(FilePath(device), for: volume)) }
             if let path = volume.directory {
                 found.append(try await directory(FilePath(path), for: volume, of: config.clusterName, in: store))
             }
@@ -53,8 +53,8 @@ extension MachinePreflight {
         return false
     }
 
-    private func disk(_ device: FilePath, for volume: AnnouncedVolume) async -> Finding? {
-        guard let status = try? await node.blockDevice(device) else {
+    private func disk(_ device: FilePath, for volume: AnnouncedVolume) async throws -> Finding? {
+        guard let status = try await node.blockDevice(device) else {
             return Finding(
                 code: "volume-missing",
                 "there is no disk \(device) for etcd",
@@ -72,7 +72,8 @@ extension MachinePreflight {
         in store: any StateStore
     ) async throws -> Finding? {
         if try await node.contents(of: path).isEmpty { return nil }
-        guard let note = try? await JSONValue(parsing: node.read(path.appending("identity.json"))),
+        guard let bytes = try await node.readIfPresent(path.appending("identity.json"), onlyRegular: true),
+            let note = try? JSONValue(parsing: bytes),
             let etcd = note["etcdCluster"]?.string, note["clusterName"]?.string == cluster,
             "\(note["member"]?.string ?? "").etcd-\(etcd)" == volume.name
         else { return occupied(path) }

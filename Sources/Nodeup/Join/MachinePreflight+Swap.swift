@@ -12,7 +12,7 @@ extension MachinePreflight {
     ///
     /// Editing fstab is no remedy: systemd-gpt-auto-generator takes over a swap partition as soon as fstab names none.
     func swap() async throws -> Finding? {
-        let active = await node.table("/proc/swaps").dropFirst().map { $0[0] }
+        let active = try await node.table("/proc/swaps").dropFirst().map { $0[0] }
         let ofTarget = try await swapOfTarget()
         let others = try await swapBesideTarget()
         let units = ["swap.target"] + others.map { $0.contains("\\") ? "'\($0)'" : $0 }
@@ -26,8 +26,8 @@ extension MachinePreflight {
 
     /// What `swap.target` turns on: fstab's entries, GPT partitions, zram-generator's devices and enabled units.
     private func swapOfTarget() async throws -> [String] {
-        if await isMasked("swap.target") { return [] }
-        let entries = await node.table("/etc/fstab").filter { $0.count > 2 && !$0[0].hasPrefix("#") }
+        if try await isMasked("swap.target") { return [] }
+        let entries = try await node.table("/etc/fstab").filter { $0.count > 2 && !$0[0].hasPrefix("#") }
         let planned = entries.filter { entry in
             entry[2] == "swap" && (entry.count == 3 || !entry[3].split(separator: ",").contains("noauto"))
         }
@@ -58,13 +58,13 @@ extension MachinePreflight {
         var units: [String] = []
         for name in try await node.list(FilePath(directory)).map(\.legible)
         where name.hasSuffix(".swap") || Self.swapServices.contains(name) {
-            if await !isMasked(name) { units.append(name) }
+            if try await !isMasked(name) { units.append(name) }
         }
         return units
     }
 
     /// A mask below `/run` does not count, since it ends with the boot.
-    private func isMasked(_ unit: String) async -> Bool {
-        (try? await node.target(of: FilePath("/etc/systemd/system/\(unit)"))) == ByteString("/dev/null")
+    private func isMasked(_ unit: String) async throws -> Bool {
+        try await node.target(of: FilePath("/etc/systemd/system/\(unit)")) == ByteString("/dev/null")
     }
 }

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import NodeAPI
 import NodeBuilders
 import NodeOS
@@ -16,17 +17,31 @@ struct MachinePreflight {
     func findings() async throws -> [Finding] {
         let facts = try await NodeFactsProbe.observe(node)
         var found = try await [architecture(), distribution(), systemd(), memory(), disk()]
-        found.append(await controlGroups(facts.cgroupVersion))
+        found.append(try await controlGroups(facts.cgroupVersion))
         // In a container, these are its host's business.
-        if !facts.isContainer { found += try await [swap(), kernelModules(), clock()] }
-        found += try await [ports(), peerPort(), oldKubernetes(), runtime(), rivalPackages(), firewall()]
-        return found.compactMap(\.self)
+        if !facts.isContainer { found += try await [swap(), kernelModules(), check("the clock", .warning, clock)] }
+        found += try await [ports(), peerPort(), check("for another Kubernetes", .fatal, oldKubernetes)]
+        found += await [check("the runtime", .error, runtime), check("the packages", .error, rivalPackages)]
+        return (found + [await check("the firewall", .warning, firewall)]).compactMap(\.self)
+    }
+
+    /// A check that needs a service has not passed without it, and must not hide the finding that says why.
+    private func check(
+        _ subject: String,
+        _ severity: Finding.Severity,
+        _ body: () async throws -> Finding?
+    ) async -> Finding? {
+        do { return try await body() } catch {
+            let failure = error as? Failure
+            let message = "nodeup cannot check \(subject): \(failure?.chain ?? "\(error)")"
+            return Finding(severity, code: "check-failed", message, hint: failure?.hint ?? "try again")
+        }
     }
 
     /// nodeup may be built for another processor, or be emulated, in which case `uname` names the emulated one.
-    private func architecture() async -> Finding? {
-        var words = await node.table("/proc/sys/kernel/arch")
-        if words.isEmpty { words = await runner.output("uname", "-m")?.table ?? [] }
+    private func architecture() async throws -> Finding? {
+        var words = try await node.table("/proc/sys/kernel/arch")
+        if words.isEmpty { words = try await runner.output("uname", "-m")?.table ?? [] }
         guard let name = words.first?.first, name != Architecture.current.kernelName else { return nil }
         return Finding(
             .fatal,
@@ -36,9 +51,9 @@ struct MachinePreflight {
         )
     }
 
-    private func distribution() async -> Finding? {
-        for (id, oldest) in [("debian", 12), ("ubuntu", 22)] where await node.runs(id, from: oldest) { return nil }
-        let release = await node.distribution()
+    private func distribution() async throws -> Finding? {
+        for (id, oldest) in [("debian", 12), ("ubuntu", 22)] where try await node.runs(id, from: oldest) { return nil }
+        let release = try await node.distribution()
         return Finding(
             code: "distribution-unsupported",
             "the distribution \"\(release.id) \(release.version)\" is not supported",
@@ -47,9 +62,7 @@ struct MachinePreflight {
     }
 
     private func systemd() async throws -> Finding? {
-        guard try await node.status(of: "/run/systemd/system") != nil,
-            (try? await node.unit(named: NodeupService.name)) != nil
-        else {
+        guard try await node.status(of: "/run/systemd/system") != nil, await isSystemdAnswering() else {
             return Finding(
                 .fatal,
                 code: "systemd-missing",
@@ -66,9 +79,14 @@ struct MachinePreflight {
         )
     }
 
-    private func memory() async -> Finding? {
+    private func isSystemdAnswering() async -> Bool {
+        do { _ = try await node.unit(named: NodeupService.name) } catch { return false }
+        return true
+    }
+
+    private func memory() async throws -> Finding? {
         let needed = role == .controlPlane ? 1700 : 700
-        let line = await node.table("/proc/meminfo").first { $0[0] == "MemTotal:" }
+        let line = try await node.table("/proc/meminfo").first { $0[0] == "MemTotal:" }
         guard let total = line?.dropFirst().first.flatMap(Int.init), total >> 10 < needed else { return nil }
         return Finding(
             code: "memory-low",
@@ -77,18 +95,18 @@ struct MachinePreflight {
         )
     }
 
-    private func disk() async -> Finding? {
+    private func disk() async throws -> Finding? {
         let needed = role == .controlPlane ? 6 : 3
-        let text = await runner.output("df", "--output=avail", "--block-size=1M", "/var/lib")
+        let text = try await runner.output("df", "--output=avail", "--block-size=1M", "/var/lib")
         guard let free = text?.table.last.flatMap({ Int($0[0]) }), free < needed << 10 else { return nil }
         return Finding(code: "disk-low", "/var/lib has \(free) MiB free", hint: "make room for at least \(needed) GiB")
     }
 
-    private func controlGroups(_ version: Int) async -> Finding? {
+    private func controlGroups(_ version: Int) async throws -> Finding? {
         let enabled =
             version == 2
-            ? await node.table("/sys/fs/cgroup/cgroup.controllers").first ?? []
-            : await node.table("/proc/cgroups").filter { $0.last == "1" }.map { $0[0] }
+            ? try await node.table("/sys/fs/cgroup/cgroup.controllers").first ?? []
+            : try await node.table("/proc/cgroups").filter { $0.last == "1" }.map { $0[0] }
         return ["cpu", "cpuset", "memory", "pids"].filter { !enabled.contains($0) }.finding(
             code: "cgroups-missing",
             "cgroup controllers are missing",
@@ -100,7 +118,7 @@ struct MachinePreflight {
         var missing: [String] = []
         for name in ["br_netfilter", "bridge", "nf_conntrack", "nf_nat", "overlay", "veth"]
         where try await !node.hasKernelModule(name) {
-            if await runner.output("modprobe", "--dry-run", name) == nil { missing.append(name) }
+            if try await !runner.succeeds("modprobe", "--dry-run", name) { missing.append(name) }
         }
         return missing.finding(
             code: "kernel-modules-missing",
@@ -109,8 +127,10 @@ struct MachinePreflight {
         )
     }
 
-    private func clock() async -> Finding? {
-        if await runner.output("timedatectl", "show", "--value", "--property=NTPSynchronized") == "yes\n" { return nil }
+    private func clock() async throws -> Finding? {
+        if try await runner.output("timedatectl", "show", "--value", "--property=NTPSynchronized") == "yes\n" {
+            return nil
+        }
         return Finding(
             .warning,
             code: "clock-unsynchronized",
@@ -122,16 +142,20 @@ struct MachinePreflight {
     /// The TCP ports that other machines connect to.
     private var publicPorts: [Int] { role == .controlPlane ? [apiPort, 2379, 2380, 2382, 2383, 10250] : [10250] }
 
-    private func listeningPorts() async -> [Int] {
-        let lines = await (node.table("/proc/net/tcp") + node.table("/proc/net/tcp6")).map { $0.joined(separator: " ") }
+    private func listeningPorts() async throws -> [Int] {
+        let lines = try await (node.table("/proc/net/tcp") + node.table("/proc/net/tcp6")).map {
+            $0.joined(separator: " ")
+        }
         return ListeningPorts.parse(lines.joined(separator: "\n"), of: "tcp", withLoopback: true).compactMap {
             Int($0.trimmingPrefix("tcp/"))
         }
     }
 
     /// An only control plane does without it.
-    private func peerPort() async -> Finding? {
-        guard role == .controlPlane, await listeningPorts().contains(ControlPlaneConfig.peerPort) else { return nil }
+    private func peerPort() async throws -> Finding? {
+        guard role == .controlPlane, try await listeningPorts().contains(ControlPlaneConfig.peerPort) else {
+            return nil
+        }
         return Finding(
             .warning,
             code: "peer-port-in-use",
@@ -140,9 +164,9 @@ struct MachinePreflight {
         )
     }
 
-    private func ports() async -> Finding? {
+    private func ports() async throws -> Finding? {
         let needed = publicPorts + [10248, 10249, 10256] + (role == .controlPlane ? [10257, 10259] : [])
-        let taken = await listeningPorts()
+        let taken = try await listeningPorts()
         return needed.filter(taken.contains).map(String.init).finding(
             code: "ports-in-use",
             "TCP ports are in use",
@@ -160,7 +184,7 @@ struct MachinePreflight {
         for directory in directories where !baked.contains(directory.string) {
             if try await !node.contents(of: directory).isEmpty { traces.append(directory.string) }
         }
-        if (try? await node.unit(named: "kubelet.service"))?.fragment != nil { traces.append("kubelet.service") }
+        if try await node.unit(named: "kubelet.service").fragment != nil { traces.append("kubelet.service") }
         return traces.finding(
             .fatal,
             code: "other-kubernetes",
@@ -172,16 +196,16 @@ struct MachinePreflight {
     private func runtime() async throws -> Finding? {
         // A baked image starts its runtime at boot.
         guard try await ImageReceipt.read(on: node) == nil else { return nil }
-        return await active("docker.service", "containerd.service").finding(
+        return try await active("docker.service", "containerd.service").finding(
             code: "runtime-in-use",
             "nodeup would replace the configuration of a running container runtime and restart it",
             hint: "stop it if its containers can do without their network; nodeup reset restores the configuration"
         )
     }
 
-    private func rivalPackages() async -> Finding? {
+    private func rivalPackages() async throws -> Finding? {
         var rivals: [String] = []
-        for name in ["containerd.io", "docker-ce"] where (try? await node.package(named: name)) != nil {
+        for name in ["containerd.io", "docker-ce"] where try await node.package(named: name) != nil {
             rivals.append(name)
         }
         return rivals.finding(
@@ -191,12 +215,12 @@ struct MachinePreflight {
         )
     }
 
-    private func firewall() async -> Finding? {
-        var filters = await active("firewalld.service")
-        if await runner.output("iptables", "-S", "INPUT")?.hasPrefix("-P INPUT DROP") == true {
+    private func firewall() async throws -> Finding? {
+        var filters = try await active("firewalld.service")
+        if try await runner.output("iptables", "-S", "INPUT")?.hasPrefix("-P INPUT DROP") == true {
             filters.append("iptables")
         }
-        let chains = await runner.output("nft", "list", "chains")?.table ?? []
+        let chains = try await runner.output("nft", "list", "chains")?.table ?? []
         if chains.contains(where: { $0.contains("input") && $0.last == "drop;" }) { filters.append("nftables") }
         return filters.finding(
             .warning,
@@ -207,9 +231,9 @@ struct MachinePreflight {
         )
     }
 
-    private func active(_ units: String...) async -> [String] {
+    private func active(_ units: String...) async throws -> [String] {
         var active: [String] = []
-        for unit in units where (try? await node.unit(named: unit))?.active == "active" { active.append(unit) }
+        for unit in units where try await node.unit(named: unit).active == "active" { active.append(unit) }
         return active
     }
 }

@@ -21,11 +21,11 @@ struct CertificateAge: Sendable {
     }
 
     /// Leaves out what is missing or damaged, which the check for drift reports.
-    static func read(_ paths: [FilePath], on node: any NodeReader) async -> [Self] {
+    static func read(_ paths: [FilePath], on node: any NodeReader) async throws -> [Self] {
         var found: [Self] = []
         for path in paths {
-            guard let pem = try? await node.read(path),
-                let facts = try? CertificateInspector.inspect(pem: String(decoding: pem, as: UTF8.self))
+            guard let pem = try await node.text(behind: path),
+                let facts = try? CertificateInspector.inspect(pem: pem)
             else { continue }
             found.append(Self(path: path.string, start: facts.notBefore, end: facts.notAfter))
         }

@@ -14,9 +14,7 @@ struct DriftNote: Codable, Sendable {
     /// The start of the last run before the check.
     var lastRun: Date?
 
-    static func read(on node: any NodeReader) async -> Self? {
-        try? JSONDecoder().decode(Self.self, from: Data(await node.read(path)))
-    }
+    static func read(on node: any NodeReader) async throws -> Self? { try await node.note(at: path) }
 
     /// Ignores errors, since the report to the store matters more.
     static func write(_ report: DriftReport, on node: any NodeWriter) async {

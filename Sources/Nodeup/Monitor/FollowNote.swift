@@ -9,13 +9,11 @@ enum FollowNote {
     /// nodeup-monitor.service makes the directory.
     static let path: FilePath = "/run/kopslite/monitor/follow.json"
 
-    static func read(on node: any NodeReader) async -> AgentFailure? {
-        try? JSONDecoder().decode(AgentFailure.self, from: Data(await node.read(path)))
-    }
+    static func read(on node: any NodeReader) async throws -> AgentFailure? { try await node.note(at: path) }
 
     /// Keeps the outcome of a check, and writes nothing while that stays the same.
     static func keep(_ failure: AgentFailure?, on node: any NodeWriter) async {
-        guard await read(on: node) != failure else { return }
+        do { if try await read(on: node) == failure { return } } catch { Console.warn(error) }
         if let failure {
             try? await node.write(note: failure, to: path)
         } else {

@@ -38,12 +38,16 @@ struct MachineMonitor {
         let before = health.lastRun?.started
         let status = await StatusReporter.newest(on: node)
         if let status { health.note(status, at: now) }
-        health.lastCheck = await DriftNote.read(on: node)
-        health.followFailure = await FollowNote.read(on: node)
-        if elapsed >= nextReading || health.lastRun?.started != before {
-            nextReading = elapsed + .seconds(60)
-            inputs = (try? await SealedInputs.read(from: node)) ?? inputs
-            health.certificates = await CertificateAge.read(inputs.map(CertificateAge.paths) ?? [], on: node)
+        do {
+            if elapsed >= nextReading || health.lastRun?.started != before {
+                nextReading = elapsed + .seconds(60)
+                inputs = try await SealedInputs.read(from: node) ?? inputs
+                health.certificates = try await CertificateAge.read(inputs.map(CertificateAge.paths) ?? [], on: node)
+            }
+            health.lastCheck = try await DriftNote.read(on: node)
+            health.followFailure = try await FollowNote.read(on: node)
+        } catch {
+            log("the metrics keep what was read last: \(error)")
         }
         guard let inputs else { return }
         do {

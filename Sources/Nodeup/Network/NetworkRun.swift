@@ -104,7 +104,7 @@ struct NetworkRun {
             network.tunnel = PodTunnel(runner: runner, address: address)
         }
         guard isWhole else { return try await network.route(routes.others) }
-        network.linkMTU = await LinkMTU.of(inputs.boot.address, on: node)
+        network.linkMTU = try await LinkMTU.of(inputs.boot.address, on: node)
         network.declaredMTU = inputs.config.podMTU
         network.runtime = inputs.config.containerRuntime
         try await network.converge(routes)

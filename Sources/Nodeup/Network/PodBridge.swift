@@ -12,10 +12,10 @@ struct PodBridge {
     private(set) var mtuInUse: Int?
     private let runner: any CommandRunner
 
-    init(observedBy runner: any CommandRunner) async {
+    init(observedBy runner: any CommandRunner) async throws {
         self.runner = runner
-        let text = await runner.output("ip", "-json", "-4", "address") ?? ""
-        let links = (try? JSONValue(parsing: Array(text.utf8)))?.array ?? []
+        let text = try await runner.output("ip", "-json", "-4", "address") ?? "[]"
+        let links = try JSONValue(parsing: Array(text.utf8)).array ?? []
         guard let link = links.first(where: { $0["ifname"]?.string == CNIConfiguration.bridge }) else { return }
         if link["operstate"]?.string == "UP", case .int(let mtu)? = link["mtu"] { mtuInUse = mtu }
         for entry in link["addr_info"]?.array ?? [] {
@@ -35,13 +35,13 @@ struct PodBridge {
         for name in try await node.list(CNIConfiguration.leases) {
             guard let address = IPv4Address(name.legible), !own.contains(address),
                 ranges.contains(where: { $0.contains(address) }),
-                let sandbox = await node.table(CNIConfiguration.leases.appending(name)).first?.first
+                let sandbox = try await node.table(CNIConfiguration.leases.appending(name)).first?.first
             else { continue }
             // A lease may have outlived its sandbox.
             if runtime == .docker {
-                _ = await runner.output("docker", "kill", sandbox)
+                try await runner.succeeds("docker", "kill", sandbox)
             } else {
-                _ = await runner.output("ctr", "--namespace=k8s.io", "tasks", "kill", "--signal=SIGKILL", sandbox)
+                try await runner.succeeds("ctr", "--namespace=k8s.io", "tasks", "kill", "--signal=SIGKILL", sandbox)
             }
         }
         for address in stale {

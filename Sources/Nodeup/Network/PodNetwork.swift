@@ -41,7 +41,7 @@ struct PodNetwork {
             // The answer to any other address would return outside the tunnel.
             try await rule("nat", ["POSTROUTING", "!", "-s", "\(pods)", "-o", PodTunnel.link], "MASQUERADE")
         }
-        let bridge = await PodBridge(observedBy: runner)
+        let bridge = try await PodBridge(observedBy: runner)
         // A bridge silently drops what is too large for a pod, so new pods get no more than those that are running.
         let mtu = declaredMTU ?? possible.map { min($0, bridge.mtuInUse ?? $0) }
         try await CNIConfiguration.file(for: own, mtu: mtu).converge(on: node)
@@ -54,8 +54,8 @@ struct PodNetwork {
         func command(_ verb: String, _ range: String) -> Command {
             iptables(verb, "nat", ["POSTROUTING", "-s", range, "!", "-d", "\(pods)"], "MASQUERADE")
         }
-        if try await runner.result(of: command("--check", "\(own)")).code == 0 { return }
-        let rules = await runner.output("iptables", "--wait=5", "-t", "nat", "-S", "POSTROUTING") ?? ""
+        if try await runner.findsRule(command("--check", "\(own)")) { return }
+        let rules = try await runner.output("iptables", "--wait=5", "-t", "nat", "-S", "POSTROUTING") ?? ""
         for words in rules.table where words.starts(with: ["-A", "POSTROUTING", "-s"]) && words.count > 3 {
             // This matches only a rule with our comment.
             _ = try await runner.result(of: command("--delete", words[3]))
@@ -64,7 +64,7 @@ struct PodNetwork {
     }
 
     private func rule(_ table: String, _ match: [String], _ target: String) async throws {
-        if try await runner.result(of: iptables("--check", table, match, target)).code == 0 { return }
+        if try await runner.findsRule(iptables("--check", table, match, target)) { return }
         try await runner.run(iptables("--append", table, match, target))
     }
 

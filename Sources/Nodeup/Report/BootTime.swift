@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import FoundationEssentials
 import NodeOS
 import SystemPackage
@@ -12,9 +13,9 @@ enum BootTime {
     ///
     /// - Source: proc_pid_stat(5), where `starttime` is the twentieth field after the name.
     static func of(_ node: any NodeReader, now: Date) async -> Date? {
-        guard let stat = try? await node.read("/proc/1/stat"), let times = try? await node.read("/proc/uptime") else {
-            return nil
-        }
+        guard let stat = await forHint({ try await node.read("/proc/1/stat") }),
+            let times = await forHint({ try await node.read("/proc/uptime") })
+        else { return nil }
         let fields = String(decoding: stat, as: UTF8.self).split(separator: ")").last?.split(separator: " ") ?? []
         guard let ticks = fields.dropFirst(19).first.flatMap({ Double($0) }),
             let uptime = Double(String(decoding: times, as: UTF8.self).prefix { $0 != " " })

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
 import HTTP
+import NodeOS
 
 /// Formats the error with which the program ends.
 struct ErrorReport {
@@ -18,4 +19,9 @@ struct ErrorReport {
         let line = "nodeup: \(failure.chain) [\(failure.code)]"
         return failure.hint.map { "\(line)\nhint: \($0)" } ?? line
     }
+}
+
+extension Console {
+    /// Reports an error after which nodeup goes on.
+    static func warn(_ error: any Error) { self.error("nodeup: warning: \((error as? Failure)?.chain ?? "\(error)")") }
 }

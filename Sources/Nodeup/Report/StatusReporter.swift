@@ -100,6 +100,9 @@ actor StatusReporter: ConvergeObserver {
         status.finishRefusals = refusals.isEmpty ? nil : refusals
     }
 
+    /// The generation that the machine runs.
+    var generation: Int? { status.generation }
+
     /// The last verdict on the machine.
     var health: HealthReport? { status.health }
 
@@ -187,9 +190,7 @@ actor StatusReporter: ConvergeObserver {
     /// A run that has converged has a failure too if it refused what the store offers.
     /// Without a generation, a rolling update that is planned just now could not tell what a change costs this machine.
     func recall() async {
-        guard let bytes = try? await node.read(Self.journal), let last = try? AgentStatus(parsing: bytes) else {
-            return
-        }
+        guard let last = await Self.last(on: node) else { return }
         if let code = last.failure?.code, code == DisruptiveChange.code || code == TrialCode.waiting {
             hold = last.failure
         } else if last.failure?.code != PodResolver.code {
@@ -248,8 +249,17 @@ actor StatusReporter: ConvergeObserver {
     }
 
     /// The last report on this machine.
-    static func newest(on node: any NodeReader) async -> AgentStatus? {
-        let files = [try? await node.read(journal), try? await node.read(overflow)]
-        return files.compactMap { try? $0.map { try AgentStatus(parsing: $0) } }.max { $0.updated < $1.updated }
+    static func newest(on node: any NodeReader) async -> AgentStatus? { await last(on: node, in: [journal, overflow]) }
+
+    /// The last report in some files; `nil`, with a warning, if one cannot be read, since the next run replaces it.
+    static func last(on node: any NodeReader, in files: [FilePath] = [journal]) async -> AgentStatus? {
+        do {
+            var contents: [[UInt8]?] = []
+            for file in files { contents.append(try await node.readIfPresent(file)) }
+            return contents.compactMap { try? $0.map { try AgentStatus(parsing: $0) } }.max { $0.updated < $1.updated }
+        } catch {
+            Console.warn(error)
+            return nil
+        }
     }
 }

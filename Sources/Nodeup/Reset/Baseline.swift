@@ -86,9 +86,9 @@ struct Baseline: Codable, Equatable {
 
     /// The baseline; `nil` on a machine that has not joined with `nodeup join`.
     static func read(on node: any NodeReader) async throws -> Baseline? {
-        guard try await node.status(of: path) != nil else { return nil }
-        try StoredFormat.check((try? await node.read(path)) ?? [], of: path)
-        guard var baseline = try? JSONDecoder().decode(Self.self, from: Data(try await node.read(path))) else {
+        guard let bytes = try await node.readIfPresent(path) else { return nil }
+        try StoredFormat.check(bytes, of: path)
+        guard var baseline = try? JSONDecoder().decode(Self.self, from: Data(bytes)) else {
             throw Failure(
                 .permanent,
                 code: "baseline-damaged",
@@ -145,7 +145,7 @@ struct Baseline: Codable, Equatable {
 
     /// Writes the baseline if it has changed.
     func write(on node: any NodeWriter) async throws {
-        guard (try? JSONDecoder().decode(Self.self, from: Data(await node.read(Self.path)))) != self else { return }
+        guard try await node.note(at: Self.path) != self else { return }
         try await node.makeDirectory(Self.path.removingLastComponent(), attributes: FileAttributes(mode: 0o700))
         try await node.write(encodeForStore(self), to: Self.path, attributes: FileAttributes(mode: 0o600))
     }
@@ -231,7 +231,9 @@ extension Baseline.Original {
             if let now, now.mode != mode { try await node.setAttributes(FileAttributes(mode: mode), of: path) }
         case .file(let digest, let mode, let uid, let gid):
             // An earlier attempt may have restored it, and deleted the copy.
-            if (try? await node.sha256(of: path)) == digest, now?.mode == mode, now?.uid == uid, now?.gid == gid {
+            if let now, now.kind == .regular, (now.mode, now.uid, now.gid) == (mode, uid, gid),
+                try await node.sha256(of: path) == digest
+            {
                 return
             }
             let bytes = try await node.read(Baseline.copies.appending(digest))

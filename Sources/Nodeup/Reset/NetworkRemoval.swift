@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import Discovery
 import NodeBuilders
 import NodeOS
@@ -14,18 +15,28 @@ struct NetworkRemoval {
         where try await node.status(of: FilePath("/sys/class/net/\(link)")) != nil {
             try await runner.run(Command("ip", ["link", "delete", link]))
         }
-        _ = await runner.output("ip", "route", "delete", "\(FilterRoute.localAddress)/32", "dev", "lo")
+        try await runner.succeeds("ip", "route", "delete", "\(FilterRoute.localAddress)/32", "dev", "lo")
         for address in [FilterRoute.localAddress, FilterRoute.sourceAddress] {
-            _ = await runner.output("ip", "address", "delete", "\(address)/32", "dev", "lo")
+            try await runner.succeeds("ip", "address", "delete", "\(address)/32", "dev", "lo")
         }
-        _ = await runner.output("ip", "route", "flush", "proto", PodNetwork.routeProtocol)
+        try await runner.succeeds("ip", "route", "flush", "proto", PodNetwork.routeProtocol)
         // Pods bring their own iptables, which may use another back end than the machine's.
         for tool in ["iptables-nft", "iptables-legacy", "ip6tables-nft", "ip6tables-legacy"] {
-            let script = Self.deletions(in: await runner.output("\(tool)-save") ?? "")
+            let script = Self.deletions(in: try await rules(of: tool))
             guard !script.isEmpty else { continue }
             let file: FilePath = "/run/kopslite/firewall"
             try await node.write(Array(script.utf8), to: file, attributes: FileAttributes(mode: 0o600))
             try await runner.run(Command("\(tool)-restore", ["--noflush", "--wait=10", file.string]))
+        }
+    }
+
+    /// A back end that is not installed, or that the kernel lacks, has none.
+    private func rules(of tool: String) async throws -> String {
+        do { return try await runner.output("\(tool)-save") ?? "" } catch var failure as Failure {
+            let signs = ["not supported", "Cannot initialize", "generation id: Invalid argument"]
+            if signs.contains(where: { failure.message.contains($0) }) { return "" }
+            failure.hint = "run nodeup reset again; if \(tool)-save keeps failing, repair or remove that program"
+            throw failure
         }
     }
 

@@ -8,17 +8,27 @@ struct PodRemoval {
 
     private static let ofKubelet = ["--filter", "label=io.kubernetes.pod.uid"]
 
-    /// Whether somebody else keeps containers or volumes in a runtime; one that cannot be asked may have some.
+    /// Whether somebody else keeps containers or volumes in a runtime; one that does not run may have some.
     func hasOtherUsers() async throws -> Bool {
-        if try await isInstalled("docker.service") {
-            guard let all = try? await list("docker", ["ps", "--all"]),
-                let pods = try? await list("docker", ["ps", "--all"] + Self.ofKubelet),
-                let volumes = try? await list("docker", ["volume", "ls", "--filter", "dangling=true"]),
-                Set(all).isSubset(of: pods), volumes.isEmpty
-            else { return true }
+        for (unit, isShared) in [("docker.service", isDockerShared), ("containerd.service", isContainerdShared)]
+        where try await isInstalled(unit) {
+            do { if try await isShared() { return true } } catch {
+                guard try await node.unit(named: unit).active != "active" else { throw error }
+                return true
+            }
         }
-        guard try await isInstalled("containerd.service") else { return false }
-        return (try? await list("ctr", ["namespaces", "list"]))?.contains { !["k8s.io", "moby"].contains($0) } ?? true
+        return false
+    }
+
+    private func isDockerShared() async throws -> Bool {
+        let others = try await Set(list("docker", ["ps", "--all"])).subtracting(
+            list("docker", ["ps", "--all"] + Self.ofKubelet)
+        )
+        return try await !(others + list("docker", ["volume", "ls", "--filter", "dangling=true"])).isEmpty
+    }
+
+    private func isContainerdShared() async throws -> Bool {
+        try await list("ctr", ["namespaces", "list"]).contains { !["k8s.io", "moby"].contains($0) }
     }
 
     /// Lets the runtimes be asked, which an earlier attempt may have stopped.
@@ -51,7 +61,11 @@ struct PodRemoval {
     /// A runtime that does not start may be the very reason for the reset.
     private func start(_ unit: String) async throws -> Bool {
         guard try await isInstalled(unit) else { return false }
-        return (try? await node.changeUnit(unit, .start)) != nil
+        do { try await node.changeUnit(unit, .start) } catch {
+            Console.warn(error)
+            return false
+        }
+        return true
     }
 
     private func list(_ program: String, _ arguments: [String]) async throws -> [String] {

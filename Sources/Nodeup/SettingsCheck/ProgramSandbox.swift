@@ -104,7 +104,7 @@ struct ProgramSandbox: Sendable {
         var files = start.files
         for path in start.otherPaths where !["/proc", "/sys", "/dev"].contains(where: path.starts(with:)) {
             // Most words are no files at all.
-            guard let real = try? await node.resolve(path), let status = try? await node.status(of: real),
+            guard let real = try await node.resolveIfPossible(path), let status = try await node.status(of: real),
                 status.kind == .regular, status.size <= Self.fileLimit
             else { continue }
             files[path] = try await node.read(real)

@@ -37,7 +37,7 @@ struct SettingsCheck: Sendable {
         let changed = starts.filter { !present.contains($0) }
         let finished = starts.compactMap(\.withoutEmulation)
         guard !(changed + finished).isEmpty else { return Outcome() }
-        let known = forgets ? [:] : await recall()
+        let known: [String: String] = forgets ? [:] : try await node.note(at: Self.memory) ?? [:]
         let began = ContinuousClock.now
         var answers = await answers(of: changed + finished, knowing: known)
         let refusing = Set((changed + finished).filter { answers[$0.digest]?.isEmpty == false }.map(\.component))
@@ -82,10 +82,6 @@ struct SettingsCheck: Sendable {
         }
     }
 
-    private func recall() async -> [String: String] {
-        (try? await JSONDecoder().decode([String: String].self, from: Data(node.read(Self.memory)))) ?? [:]
-    }
-
     /// Without the note, the next run asks again.
     private func remember(_ answers: [String: String]) async {
         try? await node.write(note: answers, to: Self.memory)
@@ -106,18 +102,18 @@ struct SettingsCheck: Sendable {
 
 extension SettingsCheck {
     /// The check of a real machine; Docker's images cannot be mounted, so there only kubelet is asked.
-    init(of fresh: NodeInputs, after former: NodeInputs, on node: LiveNode, forgets: Bool) {
-        var sandbox = ProgramSandbox(node: node)
+    init(of fresh: NodeInputs, after former: NodeInputs, with run: InputsRun, forgets: Bool) {
+        var sandbox = ProgramSandbox(node: run.node, runner: run.runner)
         sandbox.snapshotter = former.config.snapshotter
         let runtime = former.config.containerRuntime
-        self.init(node: node, forgets: forgets) { [sandbox] start in
+        self.init(node: run.node, forgets: forgets) { [sandbox] start in
             if case .image = start.source, runtime != .containerd { return nil }
             return try await sandbox.refusal(of: start)
         }
     }
 
     /// Imports the archives of static pods whose images are new, as the generation's tasks would later.
-    static func importImages(of fresh: NodeInputs, after former: NodeInputs, on node: LiveNode) async throws {
+    static func importImages(of fresh: NodeInputs, after former: NodeInputs, on node: any NodeWriter) async throws {
         let known = Set(former.config.assets.values.compactMap(\.image))
         let pods: [Component] = [.apiServer, .controllerManager, .scheduler]
         let archives = pods.compactMap { fresh.config.assets[$0.rawValue] }.filter { !known.contains($0.image ?? "") }

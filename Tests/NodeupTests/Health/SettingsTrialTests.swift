@@ -35,12 +35,15 @@ struct SettingsTrialTests {
 
     private let api: FakeTurnAPI
     private let machine: RunningMachine
+    private let gate: ChangeGate
     private let recorder = Recorder()
     private var new: NodeInputs
 
     init() async throws {
         machine = try await RunningMachine()
         api = FakeTurnAPI(workers: [machine.inputs.boot.instance])
+        let site = try await MachineGateSite(node: machine.node, clock: machine.clock)
+        gate = ChangeGate(of: machine.inputs.boot.instance, at: site, api: api, clock: machine.clock)
         new = machine.inputs
         new.followed = .init(number: 7, manifest: "", trust: [])
         new.config.flags["kubelet"] = ["max-pods": "50"]
@@ -48,14 +51,6 @@ struct SettingsTrialTests {
     }
 
     private var said: Trial? { api.trial(of: new.boot.instance) }
-    private var gate: ChangeGate {
-        ChangeGate(
-            of: new.boot.instance,
-            at: MachineGateSite(node: machine.node, clock: machine.clock),
-            api: api,
-            clock: machine.clock
-        )
-    }
 
     /// `effect` is told whether the new settings are being applied.
     private func trial(failing paths: [FilePath] = [], _ effect: @escaping (Bool) async -> Void) -> SettingsTrial {
@@ -146,7 +141,6 @@ struct SettingsTrialTests {
 
     @Test(.tier(.integration), arguments: [true, false])
     func aWorkerGoesBackIfNoControlPlaneReachesItAnyMore(wasReached: Bool) async throws {
-        let gate = gate
         let request = try Trial(.waiting, of: new, since: Fixture.now)
         _ = try await gate.admission.ask(for: request)
         _ = try await WaveKeeper(turn: gate.admission.turn) { wasReached ? Set($0) : [] }.pass { api.allNodes }
