@@ -21,16 +21,18 @@ import Testing
         return found
     }
 
+    static let fitFiles: [FilePath: String] = [
+        "/etc/os-release": "ID=ubuntu\nVERSION_ID=\"24.04\"\n", "/run/systemd/system/x": "", "/usr/bin/nodeup": "",
+        "/proc/meminfo": "MemTotal: 2000000 kB\n", "/proc/swaps": "Filename Type\n",
+        "/etc/fstab": "#/swap none swap sw 0 0\n", "/var/lib/kubelet/lost+found/x": "",
+        "/proc/cgroups": "cpu 1 1 1\ncpuset 2 1 1\nmemory 3 1 1\npids 4 1 1\n",
+        "/proc/net/tcp": "0: 0200000A:01BB 0300000A:9000 01\n",
+    ]
+    static let fitAnswers: [String: String?] = ["df": "Avail\n9000\n", "timedatectl": "yes\n"]
+
     @Test("a fit machine has no findings")
     func fit() async throws {
-        let files: [FilePath: String] = [
-            "/etc/os-release": "ID=ubuntu\nVERSION_ID=\"24.04\"\n", "/run/systemd/system/x": "", "/usr/bin/nodeup": "",
-            "/proc/meminfo": "MemTotal: 2000000 kB\n", "/proc/swaps": "Filename Type\n",
-            "/etc/fstab": "#/swap none swap sw 0 0\n", "/var/lib/kubelet/lost+found/x": "",
-            "/proc/cgroups": "cpu 1 1 1\ncpuset 2 1 1\nmemory 3 1 1\npids 4 1 1\n",
-            "/proc/net/tcp": "0: 0200000A:01BB 0300000A:9000 01\n",
-        ]
-        #expect(try await findings(files, ["df": "Avail\n9000\n", "timedatectl": "yes\n"]) == [])
+        #expect(try await findings(Self.fitFiles, Self.fitAnswers) == [])
     }
 
     @Test("everything that is wrong is found at once, and only what destroys nothing can be ignored")

@@ -25,7 +25,7 @@ import Testing
         return machine
     }
 
-    private func joined() async throws -> FakeNode {
+    func joined() async throws -> FakeNode {
         let node = FakeNode(Self.fresh)
         var volume = AnnouncedVolume(name: "a.etcd-main", labels: [:])
         volume.directory = "/srv/etcd"

@@ -6,7 +6,7 @@ public import SystemPackage
 extension FakeNode {
     /// See ``NodeReader/mounts()``.
     public func mounts() throws -> [MountEntry] {
-        try read("mounts")
+        try read("mounts", of: "")
         return machine.numberedMounts
     }
 

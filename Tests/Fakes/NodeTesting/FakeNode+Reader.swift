@@ -10,7 +10,7 @@ extension FakeNode {
 
     /// See ``NodeReader/status(of:)``.
     public func status(of path: FilePath) throws -> FileStatus? {
-        try read("status")
+        try read("status", of: path)
         return entry(path).map {
             FileStatus(kind: $0.kind, mode: $0.mode, uid: $0.uid, gid: $0.gid, size: Int64($0.bytes.count))
         }
@@ -18,7 +18,7 @@ extension FakeNode {
 
     /// See ``NodeReader/read(_:)``.
     public func read(_ path: FilePath) throws -> [UInt8] {
-        try read("read")
+        try read("read", of: path)
         guard let entry = machine.files[machine.resolved(path)], entry.kind == .regular else {
             throw Self.missing(path)
         }
@@ -35,7 +35,7 @@ extension FakeNode {
 
     /// See ``NodeReader/list(_:)``.
     public func list(_ path: FilePath) throws -> [ByteString] {
-        try read("list")
+        try read("list", of: path)
         let place = machine.resolved(path)
         // systemd mounts what belongs there as soon as somebody looks inside (systemd.automount(5)).
         if machine.mounts.last(where: { $0.path == place })?.filesystem == "autofs" {
@@ -46,50 +46,50 @@ extension FakeNode {
 
     /// See ``NodeReader/target(of:)``.
     public func target(of path: FilePath) throws -> ByteString? {
-        try read("target")
+        try read("target", of: path)
         return entry(path)?.target
     }
 
     /// See ``NodeReader/user(named:)``.
     public func user(named name: String) throws -> UserEntry? {
-        try read("user")
+        try read("user", of: name)
         return machine.users[name]
     }
 
     /// See ``NodeReader/group(named:)``.
     public func group(named name: String) throws -> GroupEntry? {
-        try read("group")
+        try read("group", of: name)
         if let group = machine.groups[name] { return group }
         return UInt32(name).flatMap { gid in machine.groups.values.first { $0.gid == gid } }
     }
 
     /// See ``NodeReader/package(named:)``.
     public func package(named name: String) throws -> PackageStatus? {
-        try read("package")
+        try read("package", of: name)
         return machine.packages[name]
     }
 
     /// See ``NodeReader/hasKernelModule(_:)``.
     public func hasKernelModule(_ name: String) throws -> Bool {
-        try read("hasKernelModule")
+        try read("hasKernelModule", of: name)
         return machine.modules.contains(name)
     }
 
     /// See ``NodeReader/blockDevice(_:)``.
     public func blockDevice(_ path: FilePath) throws -> BlockDeviceStatus? {
-        try read("blockDevice")
+        try read("blockDevice", of: path)
         return machine.devices[path]
     }
 
     /// See ``NodeReader/images(in:)``.
     public func images(in runtime: String) throws -> Set<String> {
-        try read("images")
+        try read("images", of: runtime)
         return machine.images[runtime] ?? []
     }
 
     /// See ``NodeReader/bootID()``.
     public func bootID() throws -> String {
-        try read("bootID")
+        try read("bootID", of: "")
         return "boot-\(machine.boot)"
     }
 }

@@ -5,7 +5,7 @@ import SystemPackage
 extension FakeNode {
     /// See ``NodeReader/sysctl(_:)``.
     public func sysctl(_ key: String) throws -> String? {
-        try read("sysctl")
+        try read("sysctl", of: key)
         return machine.sysctls[key]
     }
 

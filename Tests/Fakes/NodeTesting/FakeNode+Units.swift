@@ -6,7 +6,7 @@ import SystemPackage
 extension FakeNode {
     /// See ``NodeReader/unit(named:)``.
     public func unit(named name: String) throws -> UnitStatus {
-        try read("unit")
+        try read("unit", of: name)
         let asked = name
         let name = machine.unit(behind: asked)
         let definition = machine.definition(of: name)

@@ -25,6 +25,7 @@ public actor FakeNode: NodeWriter {
     private var isDeaf = false
     private var writes = 0
     private var faults: [String: [any Error]] = [:]
+    private var readHook: (@Sendable (String) throws -> Void)?
 
     /// Creates a machine.
     public init(_ machine: FakeMachine = FakeMachine()) { self.machine = machine }
@@ -59,6 +60,9 @@ public actor FakeNode: NodeWriter {
     /// Makes the next calls of an operation, such as `installPackages`, throw these errors, one per call.
     public func fail(_ operation: String, with errors: [any Error]) { faults[operation, default: []] += errors }
 
+    /// Shows each read, as `<operation> <object>`, to a hook, which can make it fail.
+    public func beforeRead(_ hook: @escaping @Sendable (String) throws -> Void) { readHook = hook }
+
     /// Forgets the effects recorded so far.
     public func forgetEffects() { effects = [] }
 
@@ -81,8 +85,9 @@ public actor FakeNode: NodeWriter {
     }
 
     /// Throws after a crash, or if a fault is due.
-    func read(_ operation: String) throws {
+    func read(_ operation: String, of object: some CustomStringConvertible) throws {
         try alive()
+        try readHook?("\(operation) \(object)")
         try fault(operation)
     }
 

@@ -54,10 +54,10 @@ actor RunningMachine: CommandRunner, HTTPClient {
         return pair.certificate + (pair.privateKey ?? "")
     }
 
-    nonisolated func context(_ other: NodeInputs? = nil) throws -> ProbeContext {
+    nonisolated func context(_ other: NodeInputs? = nil, on machine: FakeNode? = nil) throws -> ProbeContext {
         ProbeContext(
             required: try NodeRequirements(other ?? inputs),
-            node: node,
+            node: machine ?? node,
             runner: self,
             http: self,
             now: { [clock] in Fixture.now + Double(clock.now.offset.components.seconds) },
