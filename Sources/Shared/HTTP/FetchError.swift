@@ -31,6 +31,9 @@ public struct FetchError: Error, Sendable, Equatable, CustomStringConvertible {
 
     /// Whether a retry may help.
     public var isTransient: Bool { kind == .transient }
+    /// Whether the server may have got the request, and so may have carried it out.
+    package var mayHaveArrived: Bool { !["connection-refused", "name-not-resolved"].contains(code) }
+
     /// The message.
     public var description: String { message }
 

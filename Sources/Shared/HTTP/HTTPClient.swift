@@ -5,6 +5,8 @@ public import SystemPackage
 public protocol HTTPClient: Sendable {
     /// Sends a request and returns the complete response, whatever its status.
     ///
+    /// Only `GET` and `HEAD` are sent again if a connection has died.
+    ///
     /// - Throws: ``FetchError`` if there is no response.
     func send(_ request: HTTPRequest) async throws -> HTTPResponse
     /// Sends a request whose response goes on for a long time, and passes on its body as it arrives.
@@ -174,6 +176,13 @@ public struct HTTPResponse: Sendable {
     public var headers: [(name: String, value: String)]
     /// The body.
     public var body: [UInt8]
+
+    /// Whether the body is HTML, as gateways send it in a service's place.
+    package var isPage: Bool {
+        let start = body.drop { $0 <= 0x20 }.prefix(512)
+        guard start.first == UInt8(ascii: "<") else { return false }
+        return ["<html", "<!doctype html"].contains(where: String(decoding: start, as: UTF8.self).lowercased().contains)
+    }
 
     /// Creates a response from its parts.
     public init(status: Int, headers: [(name: String, value: String)] = [], body: [UInt8] = []) {

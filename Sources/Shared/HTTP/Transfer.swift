@@ -14,6 +14,8 @@ final class Transfer {
     var body: [UInt8] = []
     /// Why this side aborted the transfer, if it did.
     var refusal: FetchError?
+    /// Whether a request that may change something has gone out.
+    fileprivate var wasSent = false
     private(set) var sink: FileSink?
     private(set) var source: FileSource?
 
@@ -43,6 +45,12 @@ final class Transfer {
     /// Resumes the caller with libcurl's result.
     func finish(_ code: CURLcode) {
         if let refusal { return fail(refusal) }
+        // These end libcurl's second attempt, and must not hide that its first one went out.
+        let unsent = [CURLE_ABORTED_BY_CALLBACK, CURLE_COULDNT_CONNECT, CURLE_COULDNT_RESOLVE_HOST]
+        if wasSent, unsent.contains(code) {
+            let detail = "the connection ended before the answer"
+            return fail(.curl(CURLE_GOT_NOTHING, detail: detail, request: job.request, status: 0, verification: 0))
+        }
         guard code == CURLE_OK else {
             var verification = 0
             ccurl_info_long(easy, CURLINFO_SSL_VERIFYRESULT, &verification)
@@ -215,7 +223,7 @@ final class Transfer {
             code: "client-unsupported",
             "\(job.request.method) \(FetchError.shown(job.request.url)): libcurl rejected the \(what): "
                 + String(cString: curl_easy_strerror(code)),
-            hint: "use libcurl 7.77 or later"
+            hint: "use libcurl 7.80 or later"
         )
     }
 }
@@ -234,6 +242,11 @@ extension Transfer {
         let context = Unmanaged.passUnretained(self).toOpaque()
         try check(ccurl_set_write(easy, receiveBody, context), "body")
         try check(ccurl_set_header(easy, receiveHeader, context), "headers")
+        if !["GET", "HEAD"].contains(job.request.method) {
+            let function = unsafeBitCast(sendOnce, to: UnsafeMutableRawPointer.self)
+            try check(ccurl_set_pointer(easy, CURLOPT_PREREQFUNCTION, function), "limit on repetitions")
+            try check(ccurl_set_pointer(easy, CURLOPT_PREREQDATA, context), "limit on repetitions")
+        }
         guard sink != nil else { return }
         try check(ccurl_set_progress(easy, reportTransferProgress, context), "progress")
     }
@@ -311,6 +324,13 @@ private func receiveHeader(
     let transfer = Unmanaged<Transfer>.fromOpaque(context).takeUnretainedValue()
     transfer.take(header: UnsafeRawBufferPointer(start: bytes, count: size * count))
     return size * count
+}
+
+/// Stops libcurl from sending a request again after its reused connection has died (CURLOPT_PREREQFUNCTION(3)).
+private let sendOnce: curl_prereq_callback = { context, _, _, _, _ in
+    guard let context else { return CURL_PREREQFUNC_ABORT }
+    let transfer = Unmanaged<Transfer>.fromOpaque(context).takeUnretainedValue()
+    return exchange(&transfer.wasSent, with: true) ? CURL_PREREQFUNC_ABORT : CURL_PREREQFUNC_OK
 }
 
 /// Called about once a second, even if no data arrives (CURLOPT_XFERINFOFUNCTION(3)).

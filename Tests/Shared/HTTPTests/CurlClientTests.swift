@@ -86,6 +86,21 @@ func isFetchError(_ code: String, _ kind: FetchError.Class) -> (any Error) -> Bo
         }
     }
 
+    @Test(.tier(.integration)) func onlyAReadIsSentAgainAfterItsConnectionHasDied() async throws {
+        try await TestServer.run { server in
+            for (method, body) in [("POST", "a"), ("POST", ""), ("PUT", "a"), ("DELETE", ""), ("GET", "")] {
+                let (client, path) = (CurlClient(), "/drop/\(method)-\(body)")
+                var request = HTTPRequest(method: method, url: server.url + "/echo", body: Array(body.utf8))
+                let ports = try await [Echo(client.send(request)).port, Echo(client.send(request)).port]
+                #expect(ports[0] == ports[1])
+                request.url = server.url + path
+                let error = await #expect(throws: FetchError.self) { try await client.send(request) }
+                #expect(error?.code == "connection-broken" && error?.mayHaveArrived == true)
+                #expect(try await client.log(of: server).count { $0 == "\(path) -" } == (method == "GET" ? 2 : 1))
+            }
+        }
+    }
+
     @Test(.tier(.integration)) func manyRequestsAtOnceGetTheirOwnAnswers() async throws {
         try await TestServer.run { server in
             let client = CurlClient()

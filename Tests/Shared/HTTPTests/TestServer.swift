@@ -122,6 +122,9 @@ struct TestServer {
                     self.wfile.write(body[:1000] if words[0] == 'unsized' and self.count() == 1 else body)
                     while words[0] == 'endless' and not over.is_set(): self.wfile.write(bytes(65536))
                     return
+                if words[0] == 'drop':
+                    self.close_connection = True
+                    return
                 if words[0] == 'cut': return self.file(words[1], part=1000)
                 if words[0] == 'abort':
                     # Closing discards unsent data, which resets the connection (socket(7), SO_LINGER).
