@@ -2,6 +2,7 @@
 import Core
 import FoundationEssentials
 import HTTP
+import NodeAPI
 public import StateStore
 
 /// A store in a Google Cloud Storage bucket.
@@ -38,10 +39,10 @@ public struct GCSStore: StateStore {
             try await outcome("GET", address, permission: "storage.objects.get on \(key)") { response in
                 switch response.status {
                 case 200:
-                    return .done(
-                        StoredObject(bytes: response.body, version: try await version(of: key, response))
-                    )
-                case 404: return try await isBucketThere(after: response) ? .done(nil) : nil
+                    return try await version(of: key, response).map {
+                        .done(StoredObject(bytes: response.body, version: $0))
+                    }
+                case 404: return try await isAboutObject(response) ? .done(nil) : nil
                 default: return nil
                 }
             }
@@ -65,20 +66,22 @@ public struct GCSStore: StateStore {
 
     private struct Page: Decodable, Sendable {
         struct Item: Decodable { let name: String }
+        /// All that an empty page has.
+        let kind: String
         let items: [Item]?
         let nextPageToken: String?
     }
 
     private func page(_ prefix: String, _ token: String?) async throws -> Page {
         var address =
-            "\(location.bucketURL)/o?fields=items(name),nextPageToken&prefix=\(PercentEncoding.encode(prefix))"
+            "\(location.bucketURL)/o?fields=kind,items(name),nextPageToken&prefix=\(PercentEncoding.encode(prefix))"
         if let token { address += "&pageToken=\(PercentEncoding.encode(token))" }
         return try await retries.run { _ in
             try await outcome("GET", address, permission: "storage.objects.list below \(prefix)") { response in
-                guard response.status == 200 else { return nil }
-                guard let page = try? JSONDecoder().decode(Page.self, from: Data(response.body)) else {
-                    throw StoreError.corrupt(key: prefix, reason: "the server returned an invalid list of objects")
-                }
+                guard response.status == 200,
+                    let page = try? JSONDecoder().decode(Page.self, from: Data(response.body)),
+                    page.kind == "storage#objects"
+                else { return nil }
                 return .done(page)
             }
         }
@@ -94,13 +97,7 @@ public struct GCSStore: StateStore {
             try await outcome("POST", address, bytes, permission: "storage.objects.create on \(key)") { response in
                 switch response.status {
                 case 200..<300:
-                    guard let written = try? JSONDecoder().decode(Written.self, from: Data(response.body)) else {
-                        throw StoreError.corrupt(
-                            key: key.description,
-                            reason: "the server did not return its generation"
-                        )
-                    }
-                    return .done(ObjectVersion(written.generation))
+                    return Self.version(of: bytes, in: response).map { .done($0) }
                 case 412:
                     let found = try await read(key)
                     // A lost response to an earlier attempt: this write has succeeded.
@@ -122,9 +119,13 @@ public struct GCSStore: StateStore {
         try await retries.run { _ in
             try await outcome("DELETE", address, permission: "storage.objects.delete on \(key)") { response in
                 switch response.status {
-                case 200..<300: return .done(())
-                case 404: return try await isBucketThere(after: response) ? .done(()) : nil
-                case 412: throw condition.conflict(at: key, found: try await read(key)?.version)
+                case 204,
+                    200 where location.endpoint != nil && response.body.isEmpty:
+                    return .done(())
+                case 404: return try await isAboutObject(response) ? .done(()) : nil
+                case 412:
+                    guard let found = try await read(key) else { return .done(()) }
+                    throw condition.conflict(at: key, found: found.version)
                 default: return nil
                 }
             }
@@ -132,26 +133,28 @@ public struct GCSStore: StateStore {
     }
 
     /// The generation of the object that was read; emulators do not send it in a header.
-    private func version(of key: StoreKey, _ response: HTTPResponse) async throws -> ObjectVersion {
+    private func version(of key: StoreKey, _ response: HTTPResponse) async throws -> ObjectVersion? {
         if let header = response.headers.last(where: { $0.name == "x-goog-generation" }) {
             return ObjectVersion(header.value)
         }
-        let metadata = try await send("GET", location.object(key), [])
-        guard let written = try? JSONDecoder().decode(Written.self, from: Data(metadata.body)) else {
-            throw StoreError.corrupt(key: key.description, reason: "the server did not return its generation")
-        }
-        return ObjectVersion(written.generation)
+        return Self.version(of: response.body, in: try await send("GET", location.object(key), []))
     }
 
-    private struct Written: Decodable { let generation: String }
+    /// The generation in an object's metadata; `nil` unless that is the metadata of these bytes.
+    private static func version(of bytes: [UInt8], in metadata: HTTPResponse) -> ObjectVersion? {
+        guard let found = try? JSONValue(parsing: metadata.body), found["size"]?.scalarText == "\(bytes.count)" else {
+            return nil
+        }
+        return found["generation"]?.string.map(ObjectVersion.init)
+    }
 
-    /// Whether the bucket exists, since a 404 can refer to the object or to the bucket.
-    private func isBucketThere(after answer: HTTPResponse) async throws -> Bool {
+    /// Whether a 404 refers to the object, and neither to the bucket nor to a gateway's route.
+    private func isAboutObject(_ answer: HTTPResponse) async throws -> Bool {
         // Machines may not ask for the bucket, and each denial is an entry in the audit log.
         if String(decoding: answer.body, as: UTF8.self).contains("No such object") { return true }
-        let response = try await send("GET", location.bucketURL + "?fields=name", [])
-        // Reading objects does not require access to the bucket itself.
-        return response.status != 404
+        // Only an emulator does not say so.
+        guard location.endpoint != nil, !answer.isPage else { return false }
+        return try await send("GET", location.bucketURL + "?fields=name", []).status == 200
     }
 
     private func send(_ method: String, _ address: String, _ body: [UInt8]) async throws -> HTTPResponse {
@@ -181,22 +184,27 @@ public struct GCSStore: StateStore {
         let response: HTTPResponse
         do {
             response = try await send(method, address, body)
+            if let outcome = try await take(response) { return outcome }
         } catch let error as FetchError {
             guard error.code != "answer-too-large" else {
                 throw refusal("object-too-large", "an object is too large for a state store", "check who wrote it")
             }
             let failure = StoreError.unavailable(url: location.shown, reason: error.message)
             guard error.isTransient else { throw failure }
-            return .passing(failure, after: nil)
+            return .passing(failure, after: nil, mayHaveHappened: error.mayHaveArrived)
         }
-        if let outcome = try await take(response) { return outcome }
         let said =
             "\(method) returned status \(response.status)\(Self.message(in: response).map { " (\($0))" } ?? "")"
+        if response.status < 300 || response.status == 404 && response.isPage {
+            let reason = "\(said), but not the answer of Cloud Storage"
+            return .passing(.unavailable(url: location.shown, reason: reason), after: nil, mayHaveHappened: true)
+        }
         if response.status >= 500 || [408, 429].contains(response.status) {
             let asked = response.headers.last { $0.name == "retry-after" }.flatMap { UInt32($0.value) }
             return .passing(
                 .unavailable(url: location.shown, reason: said),
-                after: asked.map { .seconds(Int64($0)) }
+                after: asked.map { .seconds(Int64($0)) },
+                mayHaveHappened: response.status >= 500
             )
         }
         switch response.status {

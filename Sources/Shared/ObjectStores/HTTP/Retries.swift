@@ -11,8 +11,8 @@ struct Retries: Sendable {
 
     enum Outcome<Value: Sendable>: Sendable {
         case done(Value)
-        /// A transient failure, and how long the server asks to wait.
-        case passing(StoreError, after: Duration?)
+        /// A transient failure, how long the server asks to wait, and whether the request may have had its effect.
+        case passing(StoreError, after: Duration?, mayHaveHappened: Bool)
     }
 
     /// Runs attempts until one succeeds.
@@ -24,12 +24,14 @@ struct Retries: Sendable {
     {
         var random = SystemRandomNumberGenerator()
         var last: StoreError?
+        var isInDoubt = false
         let pauses = Wait(on: clock)
         for round in 0..<Self.tries {
-            switch try await attempt(round > 0) {
+            switch try await attempt(isInDoubt) {
             case .done(let value): return value
-            case .passing(let error, let asked):
+            case .passing(let error, let asked, let mayHaveHappened):
                 last = error
+                isInDoubt = isInDoubt || mayHaveHappened
                 guard round + 1 < Self.tries else { break }
                 let delay = Self.backoff.wait(after: round + 1, using: &random)
                 try await pauses.pause(for: max(delay, min(asked ?? .zero, .seconds(30))), because: "\(error)")

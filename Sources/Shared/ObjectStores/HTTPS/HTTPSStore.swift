@@ -51,7 +51,7 @@ public struct HTTPSStore: StateStore {
             )
         }
         guard let names = try? JSONDecoder().decode([String].self, from: Data(object.bytes)) else {
-            throw StoreError.corrupt(key: "\(prefix)/\(Self.index)", reason: "not a JSON array of keys")
+            throw StoreError.unavailable(url: url, reason: "\(prefix)/\(Self.index) is not a JSON array of keys")
         }
         return try names.map { try StoreKey(parts: prefix.parts + StoreKey($0).parts) }.sorted()
     }
@@ -62,14 +62,14 @@ public struct HTTPSStore: StateStore {
     @discardableResult
     public func write(_ bytes: [UInt8], to key: StoreKey, when condition: WriteCondition) async throws -> ObjectVersion
     {
-        let (response, isRetry) = try await send("PUT", key, bytes, when: condition)
+        let (response, wasLost) = try await send("PUT", key, bytes, when: condition)
         let found = Self.version(in: response)
         // After a lost response, the conflict may be with this very write.
-        if response.status == 412, !(isRetry && found?.text == "\"\(bytes.sha256)\"") {
+        if response.status == 412, !(wasLost && found?.text == "\"\(bytes.sha256)\"") {
             throw condition.conflict(at: key, found: found)
         }
         guard let found else {
-            throw StoreError.corrupt(key: key.description, reason: "the server did not return its version (ETag)")
+            throw StoreError.unavailable(url: url, reason: "the server did not return the version (ETag) of \(key)")
         }
         return found
     }
@@ -86,7 +86,7 @@ public struct HTTPSStore: StateStore {
         response.headers.last { $0.name == "etag" }.map { ObjectVersion($0.value) }
     }
 
-    private typealias Answer = (response: HTTPResponse, isRetry: Bool)
+    private typealias Answer = (response: HTTPResponse, wasLost: Bool)
 
     private func send(
         _ method: String,
@@ -108,17 +108,19 @@ public struct HTTPSStore: StateStore {
         } else if method != "GET" {
             throw refusal("store-read-only", "cannot write \(key) without a token", HTTPSToken.remedy)
         }
-        return try await retries.run { try await attempt(request, key, isRetry: $0) }
+        return try await retries.run { try await attempt(request, key, wasLost: $0) }
     }
 
-    private func attempt(_ request: HTTPRequest, _ key: StoreKey, isRetry: Bool) async throws -> Retries.Outcome<Answer>
+    private func attempt(_ request: HTTPRequest, _ key: StoreKey, wasLost: Bool) async throws -> Retries.Outcome<Answer>
     {
         let failure: FetchError
         do {
             let response = try await context.http.send(request)
             let (method, status) = (request.method, response.status)
             if (method == "GET" ? [200, 404, 410] : [200, 201, 204, 412]).contains(status) {
-                return .done((response, isRetry))
+                if Self.isOfStore(response, to: request) { return .done((response, wasLost)) }
+                let reason = "\(method) \(key) returned status \(status), but not the answer of a state store"
+                return .passing(.unavailable(url: url, reason: reason), after: nil, mayHaveHappened: true)
             }
             if let refusal = refusal(of: method, key, status: status) { throw refusal }
             failure = .status(status, method: method, url: request.url, headers: response.headers)
@@ -130,7 +132,16 @@ public struct HTTPSStore: StateStore {
         }
         let error = StoreError.unavailable(url: url, reason: failure.message)
         guard failure.isTransient else { throw error }
-        return .passing(error, after: failure.retryAfter)
+        let isInDoubt = failure.mayHaveArrived && !failure.code.hasPrefix("http-4")
+        return .passing(error, after: failure.retryAfter, mayHaveHappened: isInDoubt)
+    }
+
+    /// A store that takes tokens sends no pages, and each object with its version; a web server has a page for 404.
+    private static func isOfStore(_ response: HTTPResponse, to request: HTTPRequest) -> Bool {
+        let isServed = request.headers.contains { $0.name.lowercased() == "authorization" }
+        guard response.status == 200 else { return !isServed || !response.isPage }
+        if response.isPage { return version(in: response)?.text.contains(response.body.sha256) == true }
+        return !isServed || version(in: response) != nil || request.url.hasSuffix("/\(index)")
     }
 
     private func refusal(of method: String, _ key: StoreKey, status: Int) -> StoreError? {

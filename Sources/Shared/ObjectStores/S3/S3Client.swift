@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
+import Crypto
 import HTTP
 import NodeAPI
 import StateStore
@@ -51,8 +52,14 @@ final class S3Client: Sendable {
             serverTime = error["ServerTime"]
         }
 
-        /// Whether a 404 refers to the object and not to the bucket.
-        var isAboutObject: Bool { code == nil || code == "NoSuchKey" }
+        /// Whether a 404 refers to the object, and neither to the bucket nor to a gateway's route.
+        var isAboutObject: Bool { code == "NoSuchKey" }
+
+        /// Whether it is a gateway's page, and not one that somebody has stored as an object.
+        var isOfGateway: Bool {
+            response.isPage && !response.headers.contains { $0.name.hasPrefix("x-amz") }
+                && version?.text != "\"\(Insecure.MD5.hash(data: response.body).hex)\""
+        }
 
         var version: ObjectVersion? { header("etag").map(ObjectVersion.init) }
 

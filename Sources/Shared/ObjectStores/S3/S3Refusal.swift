@@ -30,9 +30,14 @@ struct S3Refusal {
     func outcome<Value: Sendable>() throws -> Retries.Outcome<Value> {
         let status = answer.response.status
         if isConditional, status == 501 || answer.code == "NotImplemented" { throw StoreError.refused(unconditional) }
+        if status < 300 || status == 404 && answer.code == nil && call.method != "HEAD" {
+            let reason = "\(said), but not the answer of an S3 service"
+            return .passing(.unavailable(url: location.shown, reason: reason), after: nil, mayHaveHappened: true)
+        }
         if status >= 500 || status == 429 || Self.passing.contains(answer.code ?? "") {
             let asked = answer.header("retry-after").flatMap { UInt32($0) }.map { Duration.seconds(Int64($0)) }
-            return .passing(.unavailable(url: location.shown, reason: said), after: asked)
+            let isInDoubt = status >= 500 && answer.code?.hasSuffix("SlowDown") != true
+            return .passing(.unavailable(url: location.shown, reason: said), after: asked, mayHaveHappened: isInDoubt)
         }
         throw StoreError.refused(refusal)
     }

@@ -38,9 +38,10 @@ public struct S3Store: StateStore {
         } catch StoreError.refused(let refusal) where refusal.code == "store-denied" && location.endpoint != nil {
             // Ceph denies a missing object to whoever may list only some prefixes; the key itself would be listed first.
             let name = location.key(key)
-            guard let listed = try? await page(name, nil).keys, !listed.contains(where: { Self.decoded($0) == name })
-            else { throw StoreError.refused(refusal) }
-            return nil
+            do {
+                if try await !page(name, nil).keys.contains(where: { Self.decoded($0) == name }) { return nil }
+            } catch StoreError.refused {}
+            throw StoreError.refused(refusal)
         }
     }
 
@@ -50,10 +51,7 @@ public struct S3Store: StateStore {
         try await retries.run { _ in
             try await outcome(of: S3Client.Call("GET", location.key(key), limit: StoredObject.sizeLimit)) { answer in
                 if answer.response.status == 404, answer.isAboutObject { return .done(nil) }
-                guard answer.response.status == 200 else { return nil }
-                guard let version = answer.version else {
-                    throw corrupt(key, "the server did not return its version (ETag)")
-                }
+                guard answer.response.status == 200, let version = answer.version else { return nil }
                 return .done(StoredObject(bytes: answer.response.body, version: version))
             }
         }
@@ -66,7 +64,7 @@ public struct S3Store: StateStore {
                 switch answer.response.status {
                 case 206,
                     200 where offset == 0:
-                    .done(answer.response.body)
+                    answer.version.map { _ in .done(answer.response.body) }
                 case 416: .done([])
                 case 404 where answer.isAboutObject: .done(nil)
                 default: nil
@@ -104,11 +102,11 @@ public struct S3Store: StateStore {
         if let token { query.append(("continuation-token", token)) }
         return try await retries.run { _ in
             try await outcome(of: S3Client.Call("GET", "", query: query, limit: StoredObject.sizeLimit)) { answer in
-                guard answer.response.status == 200 else { return nil }
-                guard let list = XMLElement(parsing: answer.response.body), list.name == "ListBucketResult" else {
-                    throw StoreError.corrupt(key: prefix, reason: "the server returned an invalid list of objects")
-                }
+                guard answer.response.status == 200, let list = XMLElement(parsing: answer.response.body),
+                    list.name == "ListBucketResult"
+                else { return nil }
                 let next = list["IsTruncated"] == "true" ? list["NextContinuationToken"] : nil
+                guard list["IsTruncated"] == "false" || next?.isEmpty == false else { return nil }
                 return .done((list.all("Contents").compactMap { $0["Key"] }, next))
             }
         }
@@ -151,11 +149,7 @@ public struct S3Store: StateStore {
         return try await retries.run { mayHaveHappened in
             try await outcome(of: call, isConditional: condition != .always) { answer in
                 switch answer.response.status {
-                case 200..<300:
-                    guard let version = answer.version else {
-                        throw corrupt(key, "the server did not return its version (ETag)")
-                    }
-                    return .done(version)
+                case 200..<300: return answer.version.map { .done($0) }
                 case 412,
                     409 where answer.code == "ConditionalRequestConflict",
                     404 where condition != .always && answer.isAboutObject:
@@ -182,10 +176,12 @@ public struct S3Store: StateStore {
         try await retries.run { _ in
             try await outcome(of: call, isConditional: condition != .always) { answer in
                 switch answer.response.status {
-                case 200..<300,
+                case 204,
                     404 where answer.isAboutObject:
                     return .done(())
-                case 412: throw condition.conflict(at: key, found: try await read(key)?.version)
+                case 412:
+                    guard let found = try await read(key) else { return .done(()) }
+                    throw condition.conflict(at: key, found: found.version)
                 default: return nil
                 }
             }
@@ -217,14 +213,10 @@ public struct S3Store: StateStore {
             guard error.code != "answer-too-large" else { throw tooLarge(call) }
             let failure = StoreError.unavailable(url: location.shown, reason: error.message)
             guard error.isTransient else { throw failure }
-            return .passing(failure, after: nil)
+            return .passing(failure, after: nil, mayHaveHappened: error.mayHaveArrived)
         }
-        if let outcome = try await take(answer) { return outcome }
+        if !answer.isOfGateway, let outcome = try await take(answer) { return outcome }
         return try S3Refusal(answer, call, location, isConditional: isConditional).outcome()
-    }
-
-    private func corrupt(_ key: StoreKey, _ reason: String) -> StoreError {
-        .corrupt(key: key.description, reason: reason)
     }
 
     private func tooLarge(_ call: S3Client.Call) -> StoreError {

@@ -3,6 +3,7 @@ import Core
 import Crypto
 public import FoundationEssentials
 import NodeAPI
+import Synchronization
 
 /// A machine's lasting keys, which wait in the store for whoever has its ``JoinDocument``.
 ///
@@ -18,11 +19,19 @@ public struct JoinTicket: Sendable {
     private struct Stored: Codable {
         var expires: String
         var box: Data?
+        /// Random, so that of all who redeem the ticket at once, each can tell its own write.
+        var mark: UUID?
+    }
+
+    /// The keys for each write whose outcome is not known, by its bytes.
+    private final class Unanswered: Sendable {
+        let keys = Mutex<[[UInt8]: IssuedKeys]>([:])
     }
 
     private let document: JoinDocument
     private let store: any StateStore
     private let place: StoreKey
+    private let unanswered = Unanswered()
     private var key: SymmetricKey { SymmetricKey(data: document.ticketKey) }
 
     /// Refers to the ticket of a document.
@@ -51,15 +60,35 @@ public struct JoinTicket: Sendable {
 
     /// Takes the keys out of the store; of several attempts at once, only one succeeds.
     ///
+    /// If the store has taken an attempt but could not say so, the next attempt by this value gets the keys.
+    ///
     /// - Throws: As ``check()``.
     public func redeem() async throws -> IssuedKeys {
+        if let keys = try await alreadyWon() { return keys }
         let (keys, version) = try await open()
+        let marked = try encodeForStore(Stored(expires: document.expires, mark: UUID()))
         do {
-            try await store.write(emptied(), to: place, when: .version(version))
-        } catch StoreError.conflict {
-            throw Self.used
+            await removeMark(of: try await store.write(marked, to: place, when: .version(version)))
+            return keys
+        } catch {
+            unanswered.keys.withLock { $0[marked] = keys }
+            if let keys = try await alreadyWon() { return keys }
+            if case StoreError.conflict = error { throw Self.used }
+            throw error
         }
+    }
+
+    private func alreadyWon() async throws -> IssuedKeys? {
+        guard unanswered.keys.withLock({ !$0.isEmpty }), let found = try await store.read(place),
+            let keys = unanswered.keys.withLock({ $0.removeValue(forKey: found.bytes) })
+        else { return nil }
+        await removeMark(of: found.version)
         return keys
+    }
+
+    /// Operators know a used ticket by its ``Digests``; a mark that stays only makes them warn.
+    private func removeMark(of version: ObjectVersion) async {
+        _ = try? await store.write(emptied(), to: place, when: .version(version))
     }
 
     /// The places of the tickets that have expired without being used.

@@ -32,8 +32,10 @@ package struct SecondStore: StateStore {
         do {
             return try await base.write(bytes, to: place(of: key), when: condition)
         } catch StoreError.refused(let refusal) where condition == .always {
-            guard let found = try? await read(key), found.bytes == bytes else { throw StoreError.refused(refusal) }
-            return found.version
+            do {
+                if let found = try await read(key), found.bytes == bytes { return found.version }
+            } catch StoreError.refused {}
+            throw StoreError.refused(refusal)
         }
     }
 

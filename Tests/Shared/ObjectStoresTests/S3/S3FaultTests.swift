@@ -42,7 +42,7 @@ import Testing
             return HTTPResponse(
                 status: 200,
                 headers: [],
-                body: Array("<ListBucketResult>\(contents)</ListBucketResult>".utf8)
+                body: Array("<ListBucketResult><IsTruncated>false</IsTruncated>\(contents)</ListBucketResult>".utf8)
             )
         }
         let ceph = try store(http, "s3://bucket/p?endpoint=https://ceph.example.com")
