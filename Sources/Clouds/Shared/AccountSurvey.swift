@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+import CloudClients
 package import ClusterAPI
+import Core
 
 /// What an account certainly lacks for the whole life of a cluster.
 package struct AccountSurvey: Sendable {
@@ -28,12 +30,26 @@ package struct AccountSurvey: Sendable {
     }
 
     package var lacks: [Lack] = []
-    /// The questions that the caller may not ask.
+    /// The questions that the caller may not ask, or that were not answered.
     package var notes: [String] = []
     /// The command that grants all that the cluster needs, if the caller may not ask what it has.
     package var grantOfAll: String?
 
     package init() {}
+
+    /// The answer to a question; `nil` without one.
+    package mutating func asking<Value>(about subject: String, _ calls: () async throws -> Value?) async -> Value? {
+        do { return try await calls() } catch {
+            note(error, about: subject)
+            return nil
+        }
+    }
+
+    /// Notes a question that has failed, unless the cloud has answered that it does not apply.
+    package mutating func note(_ error: any Error, about subject: String) {
+        if let failure = error as? Failure, failure.kind == .permanent, !failure.isCloudDenial { return }
+        notes.append("\(subject) could not be checked: \(error)")
+    }
 }
 
 /// A cloud that can tell in one go what an account lacks.

@@ -56,7 +56,7 @@ package protocol CloudSnapshot: Sendable {
     func plan(_ desired: DesiredCloud) async throws -> [PlanEntry]
 
     /// Where the resources are; `nil` for a cloud without accounts.
-    func location() async -> CloudLocation?
+    func location() async throws -> CloudLocation?
 }
 
 extension CloudSnapshot {

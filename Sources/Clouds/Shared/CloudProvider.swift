@@ -131,10 +131,18 @@ package struct CloudContext: Sendable {
         (self.spec, self.declared) = (spec, declared)
     }
 
+    /// A cluster's spec; `nil` if it is missing or damaged, since such a cluster can still be deleted.
+    package func specUnlessLost(of cluster: String) async throws -> ClusterSpec? {
+        do { return try await unlessDamaged { try await spec(cluster) } } catch {
+            if try await store.read(ClusterLayout(clusterName: cluster).cluster())?.isRejected == false { throw error }
+            return nil
+        }
+    }
+
     /// The settings of a cluster; none if its spec is lost.
-    package func settings(of cluster: String) async -> CloudSettings {
+    package func settings(of cluster: String) async throws -> CloudSettings {
         if let place { return place.settings }
-        return (try? await spec(cluster))?.cloudSettings ?? CloudSettings()
+        return try await specUnlessLost(of: cluster)?.cloudSettings ?? CloudSettings()
     }
 
     /// Where a cluster is.

@@ -56,9 +56,15 @@ package struct CloudClient: Sendable {
     ) async throws -> [Member] {
         var (all, next) = try await page(nil)
         while !next.isEmpty {
-            let found = try await page(next)
-            all += found.members
-            next = found.next
+            do {
+                let found = try await page(next)
+                all += found.members
+                next = found.next
+            } catch var failure as Failure where failure.isCloudDenial || failure.code.hasSuffix("-not-found") {
+                // Callers take those for a collection that does not exist.
+                failure.code = "cloud-unavailable"
+                throw failure
+            }
         }
         return all
     }
@@ -106,6 +112,17 @@ package struct CloudClient: Sendable {
             }
         }
         try await calls()
+    }
+
+    /// Waits for up to two minutes until a listing names none of the objects that were deleted.
+    package func awaitAbsence(of listing: () async throws -> [String]) async throws {
+        var said = ""
+        let isGone = try await wait(upTo: .seconds(120), because: said) { () -> Bool? in
+            let left = try await listing()
+            said = "the cloud still lists \(left.sorted().joined(separator: ", "))"
+            return left.isEmpty ? true : nil
+        }
+        if isGone == nil { throw Failure.cloudUnavailable(said) }
     }
 
     /// Waits for up to ten minutes until something has happened.

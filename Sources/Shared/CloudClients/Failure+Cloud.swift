@@ -9,6 +9,11 @@ extension Failure {
         Failure(.transient, code: "cloud-unavailable", message, hint: "try again")
     }
 
+    /// An answer is not the document that was asked for, and so says nothing about what exists.
+    package static func cloudUnexpected(_ call: String, status: Int) -> Self {
+        cloudUnavailable("\(call) failed: the response with status \(status) is not the service's answer")
+    }
+
     /// The object is still in use, or not ready yet.
     package static func cloudInUse(_ message: String) -> Self {
         Failure(.waiting, code: "cloud-in-use", message, hint: "remove the cause that the cloud names, and try again")

@@ -67,8 +67,16 @@ package struct RESTClient: Sendable {
 extension HTTPResponse {
     package func header(_ name: String) -> String? { headers.last { $0.name == name }?.value }
 
-    /// The body; an empty object if it is not JSON.
+    /// The body, for messages; an empty object if it is not JSON.
     package var document: JSONValue { (try? JSONValue(parsing: body)) ?? [:] }
+
+    /// The body; throws if it would pass for a result, an absence or a denial, but is not a service's document.
+    package func answer(to method: String, _ path: String) throws -> JSONValue {
+        let answer = document
+        let needsBody = [200, 401, 403, 404].contains(status) || status < 300 && (method == "GET" || isPage)
+        guard needsBody, answer.object?.isEmpty != false else { return answer }
+        throw Failure.cloudUnexpected("\(method) \(path.prefix { $0 != "?" })", status: status)
+    }
 
     /// What the service says went wrong; each wraps its message in another way.
     package var reason: String? {
@@ -88,6 +96,18 @@ extension JSONValue {
 
     /// The elements of a member; none if there is no such list.
     package func list(_ name: String) -> [JSONValue] { self[name]?.array ?? [] }
+
+    /// A member that every answer of its kind has.
+    package func member(_ name: String) throws -> JSONValue {
+        if let member = self[name], member != .null { return member }
+        throw Failure.cloudUnavailable("the cloud has answered without \(name)")
+    }
+
+    /// The elements of a list that every answer of its kind has.
+    package func members(_ name: String) throws -> [JSONValue] {
+        if let members = self[name]?.array { return members }
+        throw Failure.cloudUnavailable("the cloud has answered without a list of \(name)")
+    }
 
     package func number(_ name: String) -> Int { if case .int(let number)? = self[name] { number } else { 0 } }
 }

@@ -52,10 +52,7 @@ struct AWSAccountCheckTests {
     {
         try await AWSBench.run { bench in
             let session = try await signIn(to: bench)
-            // The handler's queue cannot be planned without the account's ID, which is denied below.
-            try await session.succeed(
-                "create cluster --zones us-east-1c --set spec.nodeTerminationHandler.enabled=false"
-            )
+            try await session.succeed("create cluster --zones us-east-1c")
             let refused = await session.run("update cluster --yes")
             #expect(refused.notes.contains(#""Action": ["iam:PassRole"]"#), "\(refused.text)")
             #expect(try await bench.left() == ["admin"])
@@ -66,10 +63,13 @@ struct AWSAccountCheckTests {
             var skipping = session
             skipping.variables["KOPSLITE_SKIP_AWS_CHECKS"] = "1"
             #expect(try await !skipping.succeed("update cluster").contains("the caller lacks"))
-            for denied in ["GetCallerIdentity", "SimulatePrincipalPolicy", "ListRolePolicies"] {
+            for denied in ["SimulatePrincipalPolicy", "ListRolePolicies"] {
                 bench.wire.inject(AWSWire.Faults(denied: denied))
-                #expect(try await !session.succeed("update cluster").contains("the caller lacks"))
+                let plan = try await session.succeed("update cluster")
+                #expect(!plan.contains("the caller lacks") && plan.contains("could not be checked"))
             }
+            bench.wire.inject(AWSWire.Faults(denied: "GetCallerIdentity"))
+            await session.run("update cluster").expectRefusal("sts:GetCallerIdentity")
             bench.wire.inject(AWSWire.Faults())
 
             let managed: JSONValue = ["PolicyName": "passing", "PolicyDocument": policy(Self.limited)]

@@ -45,7 +45,7 @@ struct AWSNetworkTests {
             try await bench.succeed("set cluster spec.subnets[0].egress=\(address)")
             await bench.run("update cluster --yes").expectRefusal("but that is the cluster's own")
 
-            try await bench.counted("delete cluster --yes", atMost: 99)
+            try await bench.counted("delete cluster --yes", atMost: 123)
             #expect(try await bench.left() == [])
         }
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import Core
+import HTTP
 import TestSupport
 import Testing
 
@@ -60,7 +61,12 @@ struct AWSSharedAccountTests {
             try await expectOnlyTags()
 
             let tags = try #require(await bench.find("Volume", Self.volume).first).tags
-            let copy = try await bench.createVolume(tags: tags)
+            let backup = try await bench.client.call(.ec2, "CreateSnapshot", ["VolumeId": .string(ids[0])])[
+                "snapshotId"
+            ]
+            let restored: JSONValue = ["AvailabilityZone": "us-east-1a", "SnapshotId": .string(backup)]
+            let copy = try await bench.client.call(.ec2, "CreateVolume", restored)["volumeId"]
+            try await bench.tag(copy, tags)
             let machine = try #require(
                 await bench.client.instances(of: "demo.example.com").first { $0.role == .controlPlane }
             )
@@ -75,6 +81,38 @@ struct AWSSharedAccountTests {
                 refusal.contains("\(copy) is not in use") && refusal.contains("\(ids[0]) is in use by \(machine.id)"),
                 "\(refusal)"
             )
+        }
+    }
+
+    @Test("what two jobs have made twice is named by an update, and goes with the cluster once listings say so")
+    func copies() async throws {
+        try await AWSBench.run { bench in
+            try await bench.succeed("create cluster --zones us-east-1a")
+            try await bench.succeed("update cluster --yes")
+            let volume = try await bench.createVolume(
+                tags: #require(await bench.find("Volume", Self.volume).first).tags
+            )
+            await bench.run("update cluster --yes").expectRefusal(volume)
+            #expect(try await bench.left().contains(volume))
+            let vpc = try await bench.client.call(.ec2, "CreateVpc", ["CidrBlock": "172.20.0.0/16"])["vpc", "vpcId"]
+            let original = try #require(await bench.find("Vpc", "demo.example.com").first)
+            try await bench.tag(vpc, original.tags)
+
+            bench.wire.reroute(through: KeepingVolumes())
+            await bench.run("delete cluster --yes").expectRefusal("still lists volume/")
+            bench.wire.reroute(through: CurlClient())
+            try await bench.succeed("delete cluster --yes")
+            #expect(try await bench.left() == [])
+        }
+    }
+
+    /// Accepts the deletion of a volume, but does not pass it on.
+    private struct KeepingVolumes: HTTPClient {
+        let curl = CurlClient()
+
+        func send(_ request: HTTPRequest) async throws -> HTTPResponse {
+            guard AWSWire.action(of: request) == "DeleteVolume" else { return try await curl.send(request) }
+            return HTTPResponse(status: 200, body: Array("<DeleteVolumeResponse/>".utf8))
         }
     }
 

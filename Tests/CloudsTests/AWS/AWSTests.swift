@@ -57,7 +57,7 @@ struct AWSTests {
             await bench.run("update cluster --yes").expectRefusal("spec.networkCIDR")
             let elsewhere = await bench.run("delete cluster --external --region eu-west-1 --yes").exited(1)
             #expect(elsewhere.notes.contains("is not in eu-west-1"), "\(elsewhere.text)")
-            try await bench.counted("delete cluster --yes", atMost: 77)
+            try await bench.counted("delete cluster --yes", atMost: 101)
             #expect(try await bench.left() == [])
 
             // Counted last, since the templates above had already published a generation and created the secret.

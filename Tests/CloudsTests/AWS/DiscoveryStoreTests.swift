@@ -25,7 +25,8 @@ struct DiscoveryStoreTests {
 
         func send(_ request: HTTPRequest) async throws -> HTTPResponse {
             if request.url.hasPrefix("https://sts.") {
-                let xml = "<R><GetCallerIdentityResult><Account>123456789012</Account></GetCallerIdentityResult></R>"
+                let result = "<GetCallerIdentityResult><Account>123456789012</Account></GetCallerIdentityResult>"
+                let xml = "<GetCallerIdentityResponse>\(result)</GetCallerIdentityResponse>"
                 return HTTPResponse(status: 200, body: Array(xml.utf8))
             }
             let isSigned = request.headers.contains { $0.name.lowercased() == "authorization" }
@@ -33,7 +34,7 @@ struct DiscoveryStoreTests {
                 return HTTPResponse(status: 403)
             }
             if request.method == "PUT" { objects.withLock { $0[request.url] = request.body } }
-            guard let body = bytes(at: request.url) else { return HTTPResponse(status: 404) }
+            guard let body = bytes(at: request.url) else { return AWSWire.refusal(404, "NoSuchKey") }
             return HTTPResponse(status: 200, headers: [(name: "etag", value: "\"1\"")], body: body)
         }
     }

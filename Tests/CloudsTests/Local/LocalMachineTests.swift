@@ -145,7 +145,7 @@ struct LocalMachineTests {
     private func killedSteps(_ bench: LocalBench) async throws {
         try await bench.cloud.apply(bench.desired)
         let host = try bench.cloud.host(of: bench.clusterName)
-        for group in host.groups.names(prefix: host.names.controlGroupPrefix) { host.groups.kill(group) }
+        for group in try host.groups.names(prefix: host.names.controlGroupPrefix) { host.groups.kill(group) }
         try await bench.within("the machine is dead") { try await bench.cloud.plan(bench.desired).count == 1 }
         // An incomplete machine, and one that only has a directory.
         try host.layout.unfinishedFiles("nodes-1").makeDirectory()

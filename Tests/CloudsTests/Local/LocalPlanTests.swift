@@ -44,7 +44,7 @@ struct LocalPlanTests {
                 ]
             )
             #expect(try await cloud.plan(desired()) == plan)
-            #expect(root.entries.isEmpty)
+            #expect(try root.entries.isEmpty)
             #expect(try await cloud.inventory(of: "plan-test.example.com") == CloudInventory())
         }
     }
@@ -221,7 +221,7 @@ struct LocalLockTests {
                 #expect(failure?.code == "cloud-busy")
             }
             try await LocalLock.hold(root) {}
-            #expect(root.entries.isEmpty)
+            #expect(try root.entries.isEmpty)
         }
     }
 }

@@ -94,7 +94,7 @@ struct LocalVolumeTests {
                 try await volume(size: 2).apply(on: host, approved: plan)
             }
             #expect(failure?.code == "plan-outdated")
-            #expect(root.entries.isEmpty)
+            #expect(try root.entries.isEmpty)
             try await volume().apply(on: host, approved: plan)
             #expect(try host.reader.volume("a.etcd-main")?.size == 1)
         }

@@ -9,6 +9,12 @@ package struct AWSAnswer: Sendable {
     private init(_ element: XMLElement?) { self.element = element }
 
     var exists: Bool { element != nil }
+    /// Whether it is the whole response to a call that has succeeded.
+    var isResponse: Bool { element?.name.hasSuffix("Response") == true && element?.first("Error") == nil }
+    /// Whether it has more than any response has.
+    var hasContent: Bool {
+        element?.children.contains { !["requestId", "IsTruncated", "MaxItems"].contains($0.name) } == true
+    }
 
     /// The element's own text.
     package var text: String { element?.text ?? "" }

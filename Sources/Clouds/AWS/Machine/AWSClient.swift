@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import CloudClients
+package import CloudClients
 package import Core
 import HTTP
 import NodeAPI
@@ -31,7 +31,7 @@ package struct AWSClient: Sendable {
         attempts = 2
     }
 
-    private var calls: CloudClient { CloudClient(http: context.http, clock: clock, attempts: attempts) }
+    package var calls: CloudClient { CloudClient(http: context.http, clock: clock, attempts: attempts) }
 
     package var clock: any Clock<Duration> { context.clock }
 
@@ -54,7 +54,11 @@ package struct AWSClient: Sendable {
             var parameters = parameters
             if let token { parameters[service.paging.parameter] = .string(token) }
             let page = try await call(service, action, parameters)
-            return (page.list(name), page[service.paging.result])
+            let next = page[service.paging.result]
+            guard page.part(name).exists, page["IsTruncated"] != "true" || !next.isEmpty else {
+                throw Self.unusable(action, service)
+            }
+            return (page.list(name), next)
         }
     }
 
@@ -73,7 +77,11 @@ package struct AWSClient: Sendable {
             (name: "x-amz-target", value: "\(service.json.target).\(action)"),
         ]
         let response = try await send(service, action, body) { try await signed(headers, body, for: service) }
-        return (try? JSONValue(parsing: response.body)) ?? [:]
+        let isBlank = response.body.isEmpty && !Self.isRead(action)
+        guard let answer = isBlank ? [:] : (try? JSONValue(parsing: response.body))?.object,
+            service.member(ofResultOf: action).map(answer.keys.contains) != false
+        else { throw Self.unusable(action, service) }
+        return .object(answer)
     }
 
     /// Makes a call to Route 53, which takes a query, or a document in XML; the path comes after the API's version.
@@ -97,9 +105,7 @@ package struct AWSClient: Sendable {
         let response = try await send(service, action, body, by: route) {
             try await signed([("content-type", "application/xml")], body, for: service, by: route)
         }
-        let answer = AWSAnswer(parsing: response.body)
-        guard answer.exists else { throw AWSError(response, to: action, of: service).failure }
-        return answer
+        return try Self.result(of: action, service, in: response)
     }
 
     /// The result of some calls; `nil` if they are about something that does not exist.
@@ -139,7 +145,7 @@ package struct AWSClient: Sendable {
             body: body,
             timeouts: Timeouts(total: .seconds(20))
         )
-        let isRepeatable = ["Describe", "Get", "List", "Modify", "Put", "Update"].contains(where: action.hasPrefix)
+        let isRepeatable = Self.isRead(action) || ["Modify", "Put", "Update"].contains(where: action.hasPrefix)
         return try await calls.send {
             request.headers = try await headers()
             return request
@@ -157,8 +163,18 @@ package struct AWSClient: Sendable {
 
     static func result(of action: String, _ service: AWSService, in response: HTTPResponse) throws -> AWSAnswer {
         let answer = AWSAnswer(parsing: response.body)
-        guard answer.exists else { throw AWSError(response, to: action, of: service).failure }
-        return service == .ec2 ? answer : answer.part("\(action)Result")
+        let result = [.ec2, .route53].contains(service) ? answer : answer.part("\(action)Result")
+        guard answer.isResponse, result.hasContent || !isRead(action) else { throw unusable(action, service) }
+        return result
+    }
+
+    private static func isRead(_ action: String) -> Bool {
+        ["Describe", "Get", "List", "Simulate"].contains(where: action.hasPrefix)
+    }
+
+    /// The failure of a call whose response has a good status, but is not its result.
+    static func unusable(_ action: String, _ service: AWSService) -> Failure {
+        AWSError(HTTPResponse(status: 200), to: action, of: service).failure
     }
 
     static func form(_ service: AWSService, _ action: String, _ parameters: JSONValue) -> [UInt8] {

@@ -44,7 +44,7 @@ struct AWSError: Error {
     }
 
     /// Whether the call may or may not have had its effect.
-    var isUncertain: Bool { status == 0 || status == 200 || status >= 500 }
+    var isUncertain: Bool { status == 0 || status == 200 || status >= 500 || status == 404 && code.isEmpty }
 
     /// Auto Scaling has no code for this.
     var isAbsence: Bool {

@@ -62,5 +62,15 @@ package struct AWSService: Sendable, Equatable {
         }
     }
 
+    /// For a service that speaks JSON: a member of each result of a call; `nil` if that may be empty.
+    func member(ofResultOf action: String) -> String? {
+        if self == .secrets { return ["TagResource", "UntagResource"].contains(action) ? nil : "ARN" }
+        return [
+            "DescribeRule": "Arn", "GetParameter": "Parameter", "GetQueueAttributes": "Attributes",
+            "GetQueueUrl": "QueueUrl",
+            "GetServiceQuota": "Quota", "ListTagsForResource": "Tags", "ListTargetsByRule": "Targets",
+        ][action]
+    }
+
     private var isGlobal: Bool { self == .iam || self == .route53 }
 }

@@ -27,6 +27,9 @@ package struct Route53Zone: DNSZone {
         var found: [AWSAnswer] = []
         while true {
             let page = try await client.route53("ListResourceRecordSets", "hostedzone/\(id)/rrset", query: query)
+            guard page["IsTruncated"] == "false" || !page["NextRecordName"].isEmpty else {
+                throw AWSClient.unusable("ListResourceRecordSets", .route53)
+            }
             found += page.list("ResourceRecordSets")
             guard page["IsTruncated"] == "true", Self.isAtOrBelow("\(start).", page["NextRecordName"]) else {
                 return found

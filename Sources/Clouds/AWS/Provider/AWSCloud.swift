@@ -94,6 +94,7 @@ package struct AWSCloud: SharedAccount, APIAddressing {
         let found = try await look(at: clusterName, isForDeletion: true)
         let deletion = try await ClusterDeletion(of: found)
         try await deletion.run(progress)
+        try await deletion.confirm()
         var remains = deletion.remains
         let tagging = SubnetTagging(removingFrom: found)
         for edit in tagging.edits {
@@ -107,7 +108,7 @@ package struct AWSCloud: SharedAccount, APIAddressing {
         let found = try await look(at: clusterName, isForDeletion: true)
         var inventory = try await ClusterDeletion(of: found).inventory()
         inventory.others += SubnetTagging(removingFrom: found).edits.map { [SubnetTagging.kind, $0.subnet, $0.subnet] }
-        inventory.location = await found.location()
+        inventory.location = try await found.location()
         return inventory
     }
 
@@ -127,16 +128,19 @@ package struct AWSCloud: SharedAccount, APIAddressing {
 
     /// Throws if what has the cluster's tag is not this cluster.
     func look(at cluster: String, isForDeletion: Bool = false) async throws -> AWSSnapshot {
-        let account = AWSAccount(
+        let found = try await AWSSnapshot(of: connect(to: cluster, isForDeletion: isForDeletion), in: self)
+        try found.ownership.check(store: store, target: nil)
+        return found
+    }
+
+    func connect(to cluster: String, isForDeletion: Bool) async throws -> AWSAccount {
+        AWSAccount(
             client: try await client(cluster),
             cluster: cluster,
             isForDeletion: isForDeletion,
             borrowed: isForDeletion ? try await namedIDs(cluster) : [],
             adoptsFromKops: takeover != nil
         )
-        let found = try await AWSSnapshot(of: account, in: self)
-        try found.ownership.check(store: store, target: nil)
-        return found
     }
 }
 

@@ -112,7 +112,7 @@ struct AWSKeyringVault: CloudVault {
                 attempts -= 1
                 try await client.clock.sleep(for: .seconds(1))
             } catch let failure as Failure {
-                guard let found = try? await read() else { throw failure }
+                guard let found = try await read() else { throw failure }
                 return found
             }
         }

@@ -64,11 +64,13 @@ struct DigitalOceanAccount: TicketAccount {
                 body: body?.encoded(pretty: false) ?? []
             )
         )
-        guard response.status / 100 != 2 else { return response.document }
-        let reason = response.document["message"]?.string ?? "status \(response.status)"
+        let answer = try response.answer(to: method, path)
+        guard response.status / 100 != 2 else { return answer }
+        let reason = answer["message"]?.string ?? "status \(response.status)"
         let message = "\(method) \(path.prefix { $0 != "?" }) failed: \(reason)"
         throw switch response.status {
-        case 404: Failure.cloudNotFound(message)
+        // A gateway's refusal has no ID.
+        case 404: answer.text("id").isEmpty ? Failure.cloudUnavailable(message) : Failure.cloudNotFound(message)
         case 409: Failure.cloudInUse(message)
         // These have the status of any other refusal, so only the message tells them apart.
         case _ where reason.contains("pending event") || reason.contains("members"): Failure.cloudInUse(message)
@@ -83,15 +85,14 @@ struct DigitalOceanAccount: TicketAccount {
     func list(_ member: String, _ path: String, query: [String: String] = [:]) async throws -> [JSONValue] {
         try await calls.list { next in
             let page = try await call("GET", next ?? path.querying(query.merging(["per_page": "200"]) { $1 }))
-            return (
-                page.list(member), page["links"]?["pages"]?["next"]?.string.map { path + $0.drop { $0 != "?" } } ?? ""
-            )
+            let link = page["links"]?["pages"]?["next"]?.string.map { path + $0.drop { $0 != "?" } }
+            return (page["meta"]?["total"] == 0 ? page.list(member) : try page.members(member), link ?? "")
         }
     }
 
     /// The image with a slug or an ID; `nil` if there is none.
     func image(_ name: String) async throws -> JSONValue? {
-        try await unlessAbsent { try await call("GET", "images/\(PercentEncoding.encode(name))") }?["image"]
+        try await unlessAbsent { try await call("GET", "images/\(PercentEncoding.encode(name))") }?.member("image")
     }
 
     /// Throws unless a machine's size and image can be had in its region.

@@ -28,12 +28,12 @@ struct DigitalOceanCloud: TicketCloud, NetworkListing {
 
     func connect(to clusterName: String) async throws -> DigitalOceanAccount {
         var account = try DigitalOceanAccount(context.requests, cluster: clusterName, pace: pace)
-        let owner = try await owners.value { [account] in try await account.call("GET", "account")["account"] ?? .null }
-        let spec = try? await context.spec(clusterName)
+        let owner = try await owners.value { [account] in try await account.call("GET", "account").member("account") }
+        let spec = try await context.specUnlessLost(of: clusterName)
         account.region = context.place?.region ?? spec?.subnets.first?.zone
         account.networkID = spec?.networkID
         // An account that has never been part of a team has only its own ID.
-        account.team = owner["team"]?["uuid"]?.string ?? owner["uuid"]?.string
+        account.team = try (owner["team"]?["uuid"] ?? owner.member("uuid")).string
         return account
     }
 

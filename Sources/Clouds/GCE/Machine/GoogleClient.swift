@@ -36,13 +36,23 @@ package struct GoogleClient: Sendable {
         query: [String: String] = [:],
         body: JSONValue? = nil
     ) async throws -> JSONValue {
-        try await call(service, method, path, query: query, body: body) { _ in }
+        // Other changes may be answered with an empty document. A policy without its etag would replace everybody's.
+        let isPolicy = path.hasSuffix("etIamPolicy") || path.hasSuffix("/iam")
+        let isResource = method == "GET" || service == .compute || path.hasSuffix(":addVersion")
+        return try await call(service, method, path, query: query, body: body) { answer in
+            isPolicy
+                ? answer.keys.contains("etag") : !isResource || ["kind", "name"].contains(where: answer.keys.contains)
+        }
     }
 
     /// The project that has not enabled a service, as reading a path shows; `nil` if that shows anything else.
     package func project(lacking service: Service, probing path: String) async -> String? {
         var lacking: String?
-        _ = try? await call(service, "GET", path, query: [:], body: nil) { lacking = $0.projectLackingAPI }
+        _ = try? await call(service, "GET", path, query: [:], body: nil) { _ in
+            true
+        } noting: {
+            lacking = $0.projectLackingAPI
+        }
         return lacking
     }
 
@@ -52,28 +62,31 @@ package struct GoogleClient: Sendable {
         _ path: String,
         query: [String: String],
         body: JSONValue?,
-        noting note: (GoogleError) -> Void
+        expecting isExpected: ([String: JSONValue]) -> Bool,
+        noting note: (GoogleError) -> Void = { _ in }
     ) async throws -> JSONValue {
         let parameters = query.sorted { $0.key < $1.key }.map { "\($0.key)=\(PercentEncoding.encode($0.value))" }
         let url = endpoint(of: service) + path + (query.isEmpty ? "" : "?" + parameters.joined(separator: "&"))
         let bytes = try body?.encoded(pretty: false) ?? []
-        let response = try await calls.send {
+        var answer: [String: JSONValue]?
+        _ = try await calls.send {
             let headers =
                 try await tokens.headers(for: endpoint(of: service), withQuotaProject: true) + [
                     ("Content-Type", "application/json")
                 ]
             return HTTPRequest(method: method, url: url, headers: headers, body: bytes, followsRedirects: false)
         } judging: { outcome in
-            if case .success(let response) = outcome, response.status / 100 == 2 { return .accept(response) }
+            if case .success(let response) = outcome, response.status / 100 == 2 {
+                answer = response.status == 204 ? [:] : (try? JSONValue(parsing: response.body))?.object
+                if answer.map(isExpected) == true { return .accept(response) }
+                return .retry(.cloudUnexpected("\(method) \(path)", status: response.status))
+            }
             let error = GoogleError(outcome, of: "\(method) \(path)", service, project: project)
             note(error)
             let failure = error.failure
             return failure.code == "cloud-unavailable" ? .retry(failure) : .fail(failure)
         }
-        guard let answer = response.body.isEmpty ? [:] : try? JSONValue(parsing: response.body) else {
-            throw Failure.cloudUnavailable("\(method) \(path) failed: the response is not JSON")
-        }
-        return answer
+        return .object(answer ?? [:])
     }
 
     /// The members of a list, from all pages.
@@ -84,13 +97,14 @@ package struct GoogleClient: Sendable {
         method: String = "GET",
         query: [String: String] = [:]
     ) async throws -> [JSONValue] {
-        try await calls.list { token in
-            let page = try await call(
-                service,
-                method,
-                path,
-                query: query.merging(token.map { ["pageToken": $0] } ?? [:]) { $1 }
-            )
+        // Google leaves out an empty list. The page then has its kind, or next to nothing in the APIs without kinds.
+        let hasKind = method == "GET" && [.compute, .dns, .storage].contains(service)
+        return try await calls.list { token in
+            let query = query.merging(token.map { ["pageToken": $0] } ?? [:]) { $1 }
+            let page = try await call(service, method, path, query: query, body: nil) { page in
+                let names = Set(page.keys).subtracting(["nextPageToken", "totalSize"])
+                return names.contains(member) || (hasKind ? names.contains("kind") : names.isEmpty)
+            }
             if page["warning"]?["code"] == "UNREACHABLE" || !page.list("unreachables").isEmpty {
                 throw Failure.cloudUnavailable("\(method) \(path) failed: a part of the answer cannot be reached")
             }
@@ -111,9 +125,10 @@ package struct GoogleClient: Sendable {
         filter: String? = nil,
         fields: String? = nil
     ) async throws -> (found: [JSONValue], failure: Failure?) {
-        let query = ["filter": filter, "fields": fields.map { "nextPageToken,warning,items(\($0))" }].compactMapValues(
-            \.self
-        )
+        let query = ["filter": filter, "fields": fields.map { "kind,nextPageToken,warning,items(\($0))" }]
+            .compactMapValues(
+                \.self
+            )
         let zones = try await describeRegion().list("zones").compactMap(\.string).map(\.resourceName)
         return try await withThrowingTaskGroup(of: ([JSONValue], Failure?).self) { listings in
             for zone in zones {

@@ -8,7 +8,7 @@ struct GoogleError {
     private let call: String
     private let project: String
     private var service = GoogleClient.Service.compute
-    /// 0 without a response.
+    /// 0 without a response of the service itself.
     private var status = 0
     /// In lower case and without underscores, since calls and operations spell them differently.
     private var reasons: Set<String> = []
@@ -23,7 +23,7 @@ struct GoogleError {
         case .failure(let error): message = error.message
         case .success(let response):
             let error = (try? JSONValue(parsing: response.body))?["error"] ?? [:]
-            status = response.status
+            status = error == [:] && [401, 403, 404].contains(response.status) ? 0 : response.status
             message = error["message"]?.string ?? "status \(response.status)"
             consumer =
                 error.list("details").compactMap { $0["metadata"]?["consumer"]?.string?.resourceName }.first

@@ -50,7 +50,7 @@ struct GCEKeyringVault: CloudVault {
     func read() async throws -> VaultEntry? {
         guard let version = try await secret().flatMap(Self.version) else { return nil }
         let answer = try await call("GET", "/versions/\(version):access")
-        let payload = Data(base64Encoded: answer["payload"]?.text("data") ?? "") ?? Data()
+        let payload = Data(base64Encoded: try answer.member("payload").text("data")) ?? Data()
         return VaultEntry(bytes: [UInt8](payload), version: version)
     }
 
@@ -69,7 +69,7 @@ struct GCEKeyringVault: CloudVault {
             try await call("POST", "/versions/\(version):destroy", body: [:])
         } catch var failure as Failure {
             // A repeated call is refused.
-            let found = try? await call("GET", "/versions/\(version)")
+            let found = try await unlessHidden { try await call("GET", "/versions/\(version)") }
             if found?.text("state") == "DESTROYED" { return }
             let project = try await client().project
             failure.hint =

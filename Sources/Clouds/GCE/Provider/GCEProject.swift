@@ -83,7 +83,7 @@ extension GCEProject {
             "items",
             .compute,
             "projects/\(client.project)/global/instanceTemplates",
-            query: ["fields": "nextPageToken,items(description,properties/networkInterfaces/subnetwork)"]
+            query: ["fields": "kind,nextPageToken,items(description,properties/networkInterfaces/subnetwork)"]
         )
         let subnet = templates.first(where: GCENames(cluster).owns)?["properties"]?["networkInterfaces"]?[0]?.text(
             "subnetwork"

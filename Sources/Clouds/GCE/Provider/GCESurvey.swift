@@ -49,23 +49,24 @@ private struct GCESurvey {
     mutating func checkPermissions() async {
         let needed = OperatorRoles.ofProject + (hasZone ? OperatorRoles.ofZone : [])
         let body: JSONValue = ["permissions": .array(needed.map(JSONValue.string))]
-        guard let granted = try? await client.call(.resourceManager, "POST", "\(path):testIamPermissions", body: body)
-        else {
-            return result.notes.append(
+        do {
+            let granted = try await client.call(.resourceManager, "POST", "\(path):testIamPermissions", body: body)
+            note(needed, besides: granted, in: client.project, by: "projects add-iam-policy-binding \(client.project)")
+        } catch {
+            result.notes.append(
                 "the caller's permissions in \(client.project) cannot be asked for; for the roles that it needs, run kopslite toolbox policy"
             )
         }
-        note(needed, besides: granted, in: client.project, by: "projects add-iam-policy-binding \(client.project)")
     }
 
     mutating func checkBucket() async {
         guard let bucket = BucketLocation(url: context.store.url)?.bucket else { return }
         let query = OperatorRoles.ofBucket.map { "permissions=\($0)" }.joined(separator: "&")
-        if let granted = try? await client.call(.storage, "GET", "b/\(bucket)/iam/testPermissions?\(query)") {
+        if let granted = await get(.storage, "b/\(bucket)/iam/testPermissions?\(query)") {
             let command = "storage buckets add-iam-policy-binding gs://\(bucket)"
             note(OperatorRoles.ofBucket, besides: granted, in: "gs://\(bucket)", by: command)
         }
-        guard let settings = try? await client.call(.storage, "GET", "b/\(bucket)"),
+        guard let settings = await get(.storage, "b/\(bucket)"),
             settings["iamConfiguration"]?["uniformBucketLevelAccess"]?["enabled"] != true
         else { return }
         result.lacks.append(
@@ -100,12 +101,16 @@ private struct GCESurvey {
         result.lacks += excesses.map { AccountSurvey.Lack("\($0.text); ask for more at \(page)") }
     }
 
-    private func machine(of group: InstanceGroup) async -> QuotaNeeds.Machine {
+    private mutating func get(_ service: GoogleClient.Service, _ path: String) async -> JSONValue? {
+        await result.asking(about: "the project") { [client] in try await client.call(service, "GET", path) }
+    }
+
+    private mutating func machine(of group: InstanceGroup) async -> QuotaNeeds.Machine {
         let type = group.spec.machineType ?? ""
         let place = "\(path)/zones/\(group.spec.zones.first ?? "")/machineTypes/\(type)"
         return QuotaNeeds.Machine(
             type: type,
-            offer: try? await client.call(.compute, "GET", place),
+            offer: await get(.compute, place),
             diskType: group.spec.rootDiskType,
             diskSize: group.spec.rootVolumeSize ?? 0,
             hasAddress: cluster.cluster.spec.hasPublicAddress(group),
@@ -134,12 +139,17 @@ extension GCECloud: AccountSurveying {
         at stage: AccountSurvey.Stage,
         sharesKeyring: Bool
     ) async -> AccountSurvey {
-        guard context.checksProject, let client = try? await client(for: cluster.name) else { return AccountSurvey() }
+        var result = AccountSurvey()
+        guard context.checksProject,
+            let client = await result.asking(about: "the project", { try await client(for: cluster.name) })
+        else { return result }
         var survey = GCESurvey(cluster: cluster, client: client, context: context)
         await survey.checkAPIs()
         await survey.checkPermissions()
         await survey.checkBucket()
-        if stage != .existing, let project = try? await connect(to: cluster.name) {
+        if stage != .existing,
+            let project = await survey.result.asking(about: "the quotas", { try await connect(to: cluster.name) })
+        {
             await survey.checkQuotas(of: project)
         }
         return survey.result

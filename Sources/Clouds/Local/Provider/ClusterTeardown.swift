@@ -18,21 +18,21 @@ struct ClusterTeardown: Sendable {
     }
 
     private func removeMachines(_ progress: (PlanEntry) -> Void) async throws {
-        let names = host.reader.machineNames()
+        let names = try host.reader.machineNames()
 
         // No clean shutdown is needed, since the volumes are deleted too.
-        for group in host.groups.names(prefix: host.names.controlGroupPrefix) { try await host.end(group) }
+        for group in try host.groups.names(prefix: host.names.controlGroupPrefix) { try await host.end(group) }
         for name in names {
-            if let record = try? host.reader.machine(name) { try await host.cleanUp(record) }
+            if let record = try host.reader.intactMachine(name) { try await host.cleanUp(record) }
             progress(PlanEntry(.delete, "machine", name))
         }
     }
 
     private func detachVolumes() async throws -> [PlanEntry] {
-        let images = host.layout.volumes.entries.filter { $0.hasSuffix(".img") }
+        let images = try host.layout.volumes.entries.filter { $0.hasSuffix(".img") }
 
         // Detach any file in the cluster's directory, whether it has a record or not.
-        let volumes = host.layout.volumes.entries.map { host.layout.volumes.appending($0) }
+        let volumes = try host.layout.volumes.entries.map { host.layout.volumes.appending($0) }
             .compactMap(\.identity)
         for device in try await LoopDevice.all() where volumes.contains(where: device.shows) {
             try await device.detach()
@@ -43,12 +43,12 @@ struct ClusterTeardown: Sendable {
     private func removeNetwork() async throws -> [PlanEntry] {
         let hadRules = try await LocalFirewall.ofHost().remove(host.names)
         let wasThere = hadRules || host.reader.hasBridge || host.layout.network.exists
-        for interface in FilePath("/sys/class/net").entries where interface.hasPrefix("vb-\(host.names.id)-") {
+        for interface in try FilePath("/sys/class/net").entries where interface.hasPrefix("vb-\(host.names.id)-") {
             _ = try await Command.onHost("ip", "link", "delete", interface).result()
         }
         if host.reader.hasBridge { try await Command.onHost("ip", "link", "delete", host.names.bridge).run() }
         let run: FilePath = "/run/systemd/nspawn/propagate"
-        for name in run.entries where name.hasPrefix(host.names.id + "-") {
+        for name in try run.entries where name.hasPrefix(host.names.id + "-") {
             run.appending(name).removeIfEmpty()
         }
         return wasThere ? [PlanEntry(.delete, "network", host.names.clusterName)] : []

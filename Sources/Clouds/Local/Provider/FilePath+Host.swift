@@ -23,8 +23,7 @@ extension FilePath {
 
     /// The names in a directory, sorted; empty if it does not exist.
     var entries: [String] {
-        guard let names = try? FileTree.host.list(self) else { return [] }
-        return names.map(\.legible)
+        get throws { try FileTree.host.list(self).map(\.legible) }
     }
 
     /// The text without the final newline; `nil` if it cannot be read, for example because the process just ended.

@@ -139,7 +139,7 @@ package struct LocalCloud: Cloud, ForegroundExecution {
         let network = LocalNetwork(names: host.names, subnet: subnet, clusterRanges: desired.clusterRanges)
         let volumes = try desired.volumes.map(LocalVolume.init)
 
-        let surplus = host.machineNames().filter { !machineNames.contains($0) && !desired.retained.contains($0) }
+        let surplus = try host.machineNames().filter { !machineNames.contains($0) && !desired.retained.contains($0) }
         let known = try host.machines()
         let addresses = try subnet.allocate(
             machineNames,

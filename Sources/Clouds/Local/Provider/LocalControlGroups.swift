@@ -35,10 +35,10 @@ struct LocalControlGroups: Sendable {
     }
 
     /// The names of existing groups with a prefix.
-    func names(prefix: String) -> [String] {
+    func names(prefix: String) throws -> [String] {
         let parents = hierarchies.map { managedBySystemd ? $0.appending(Self.slice) : $0 }
         let suffix = managedBySystemd ? ".scope" : ""
-        let found = parents.flatMap { $0.entries }.filter { $0.hasPrefix(prefix) && $0.hasSuffix(suffix) }
+        let found = try parents.flatMap { try $0.entries }.filter { $0.hasPrefix(prefix) && $0.hasSuffix(suffix) }
         return Set(found.map { String($0.dropLast(suffix.count)) }).sorted()
     }
 
@@ -116,7 +116,9 @@ struct LocalControlGroups: Sendable {
     private static func children(_ directory: FilePath) -> [FilePath] {
         // Nearly all entries are files, and making a path of each would take most of a command's time.
         let parent = directory.string
-        return directory.entries.filter { access("\(parent)/\($0)/.", F_OK) == 0 }.map { directory.appending($0) }
+        // A group that is just being removed cannot be listed, and has no children.
+        guard let names = try? directory.entries else { return [] }
+        return names.filter { access("\(parent)/\($0)/.", F_OK) == 0 }.map { directory.appending($0) }
     }
 
     private static func processes(below directory: FilePath, depth: Int = .max) -> [pid_t] {

@@ -246,7 +246,7 @@ struct LocalHost: Sendable {
 
     /// Deletes a machine but not its volumes.
     func removeMachine(_ name: String) async throws {
-        if let record = try? reader.machine(name) {
+        if let record = try reader.intactMachine(name) {
             try await stop(record, clean: layout.files(name).exists)
         }
         try await LocalMounts.unmount(below: layout.machine(name))

@@ -52,11 +52,18 @@ struct LocalHostReader: Sendable {
         return found
     }
 
-    func machineNames() -> [String] { layout.machines.entries }
+    func machineNames() throws -> [String] { try layout.machines.entries }
     func machine(_ name: String) throws -> MachineRecord? {
         if let knownMachines { return knownMachines[name]?.record }
         return try LocalJSON.decode(MachineRecord.self, from: layout.record(ofMachine: name))
     }
+    /// The record of a machine that is being deleted, which a damaged one must not prevent.
+    func intactMachine(_ name: String) throws -> MachineRecord? {
+        do { return try machine(name) } catch let failure as Failure where failure.code == "local-record-damaged" {
+            return nil
+        }
+    }
+
     func machines() throws -> [MachineRecord] { try machineNames().compactMap(machine) }
 
     func volume(_ name: String) throws -> VolumeRecord? {
@@ -130,7 +137,7 @@ struct LocalHostReader: Sendable {
     func existing(_ name: String) throws -> MachineRecord {
         try LocalNames.check(machine: name)
         guard let record = try machine(name) else {
-            let others = machineNames().joined(separator: ", ")
+            let others = try machineNames().joined(separator: ", ")
             throw Failure(
                 .permanent,
                 code: "no-such-machine",

@@ -46,10 +46,11 @@ struct OpenStackClient: Sendable {
             await sessions.forget()
             response = try await send(service, method, path, body)
         }
+        let answer = try response.answer(to: method, path)
         guard response.status / 100 == 2 else {
             throw Self.failure(of: "\(method) \(path.prefix { $0 != "?" })", response)
         }
-        return response.document
+        return answer
     }
 
     /// The members of a list, from all pages.
@@ -71,7 +72,7 @@ struct OpenStackClient: Sendable {
                         ?? page["next"]
                     // Behind a proxy, a link may name the wrong host.
                     return (
-                        page.list(member),
+                        try page.members(member),
                         page.list(member).isEmpty ? "" : link?.string.map { path + $0.drop { $0 != "?" } } ?? ""
                     )
                 }

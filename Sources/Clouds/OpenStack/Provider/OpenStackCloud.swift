@@ -25,14 +25,14 @@ struct OpenStackCloud: TicketCloud, MachineConsole, ImageInspecting {
     init(context: CloudContext) { self.context = context }
 
     func connect(to clusterName: String) async throws -> OpenStackProject {
-        let settings = await context.settings(of: clusterName).part("cloudConfig")?.part("openstack")
+        let settings = try await context.settings(of: clusterName).part("cloudConfig")?.part("openstack")
         let client = try OpenStackClient(
             context.requests,
             sessions: sessions,
             skippingVerification: settings?.flag("insecureSkipVerify") == true
         )
         var project = try await OpenStackProject(client: client, cluster: clusterName)
-        project.networkID = (try? await context.spec(clusterName))?.networkID
+        project.networkID = try await context.specUnlessLost(of: clusterName)?.networkID
         return project
     }
 

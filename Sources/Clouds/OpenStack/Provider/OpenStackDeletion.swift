@@ -13,7 +13,7 @@ extension OpenStackCloud {
     /// - Source: the names and descriptions in `pkg/openstack/loadbalancer.go` of kubernetes/cloud-provider-openstack.
     func serviceResources(beside found: Snapshot<OpenStackProject>) async throws -> [ServiceResource] {
         let project = found.account
-        let spec = try? await context.spec(project.cluster)
+        let spec = try await context.specUnlessLost(of: project.cluster)
         let subnets = found.all(Subnet.self).map(\.id)
         var balancers: [JSONValue] = []
         for balancer in try await unlessHidden({ try await LoadBalancer.documents(in: project) }) ?? []
@@ -69,7 +69,7 @@ extension OpenStackCloud {
 
     func claimedVolumes(beside found: Snapshot<OpenStackProject>) async throws -> [String] {
         let project = found.account
-        let name = await context.settings(of: project.cluster).part("cloudConfig")?.part("openstack")?.part(
+        let name = try await context.settings(of: project.cluster).part("cloudConfig")?.part("openstack")?.part(
             "blockStorage"
         )?.text("clusterName")
         let own = Set(found.own.map(\.id))

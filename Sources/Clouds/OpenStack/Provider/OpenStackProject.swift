@@ -15,6 +15,7 @@ struct OpenStackProject: TicketAccount {
     let id, region, cluster: String
     /// The name or ID of the existing network in the spec.
     var networkID: String?
+    var calls: CloudClient { client.calls }
     private let flavors = Memo<[JSONValue]>()
     private let zones = Memo<[JSONValue]>()
 
@@ -80,7 +81,7 @@ struct OpenStackProject: TicketAccount {
 
     func requireZone(of order: MachineOrder) async throws {
         let names = try await zones.value {
-            try await client.call(.compute, "GET", "os-availability-zone").list("availabilityZoneInfo")
+            try await client.call(.compute, "GET", "os-availability-zone").members("availabilityZoneInfo")
         }.map { $0.text("zoneName") }
         guard !names.contains(order.machine.zone) else { return }
         throw Failure.cloudRefused(
@@ -94,7 +95,7 @@ struct OpenStackProject: TicketAccount {
         guard !zone.isEmpty,
             let answer = try await unlessHidden({ try await client.call(.volume, "GET", "os-availability-zone") })
         else { return }
-        let names = answer.list("availabilityZoneInfo").map { $0.text("zoneName") }
+        let names = try answer.members("availabilityZoneInfo").map { $0.text("zoneName") }
         guard !names.contains(zone) else { return }
         throw Failure.cloudRefused(
             "Cinder has no zone \(zone) for etcd's volumes",

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import CloudClients
 package import CloudObjects
 import Core
 import ObjectStores
@@ -34,6 +35,11 @@ extension ObjectCloud {
             try await delete(.rest, of: found, progress)
             try await delete(later.filter(\.isDeletedLast), progress)
             try await delete(.last, of: found, progress)
+        }
+        guard !found.own.isEmpty else { return remains }
+        try await CloudClient(http: context.requests.http, clock: context.requests.clock, attempts: 1).awaitAbsence {
+            try await Snapshot(of: kinds, in: found.account).own.map { "\($0.reference)" }
+                + serviceResources(beside: found).map(\.deletion.resource)
         }
         return remains
     }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import CloudClients
+package import CloudClients
 package import CloudObjects
 package import ClusterAPI
 package import Core
@@ -55,9 +55,14 @@ package struct MachineOrder: Sendable {
 package protocol TicketAccount: CloudAccount {
     /// The machines of the plan that is being applied.
     var orders: [MachineOrder] { get set }
+    var calls: CloudClient { get }
 }
 
 extension TicketAccount {
+    package func awaitCreation(because reason: String, of find: () async throws -> Resource?) async throws {
+        _ = try await calls.wait(upTo: .seconds(15), because: reason, for: find)
+    }
+
     /// What a declared machine is launched from.
     package func order(of machine: Resource) throws -> MachineOrder {
         guard let order = orders.first(where: { $0.machine.name == machine.name }) else {

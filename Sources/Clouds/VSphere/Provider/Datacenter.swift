@@ -23,6 +23,8 @@ struct Datacenter: TicketAccount {
     private let finder: InventoryFinder
     private let views = Memo<ManagedObject>()
 
+    var calls: CloudClient { client.calls }
+
     /// The folder in the datastore that has etcd's disks.
     var diskFolder: String { "[\(datastoreName)] kopslite-\(cluster)" }
 

@@ -202,7 +202,9 @@ struct VSphereClient: Sendable {
             HTTPRequest(method: "POST", url: url, headers: headers, body: Array(envelope.utf8), identity: trust),
             isRepeatable: isRepeatable
         )
-        guard let body = XMLElement(parsing: response.body) else {
+        guard let body = XMLElement(parsing: response.body),
+            body.first("\(method)Response") ?? body.first("faultstring") != nil
+        else {
             throw Failure.cloudRefused(
                 "\(url) has answered \(method) with status \(response.status), and not in SOAP",
                 hint: "correct GOVC_URL"

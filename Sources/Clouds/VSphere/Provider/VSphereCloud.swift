@@ -26,7 +26,8 @@ struct VSphereCloud: TicketCloud {
             }
         }
         let settings =
-            await context.settings(of: clusterName).part("cloudConfig") ?? CloudSettings(Dictionary(variables) { $1 })
+            try await context.settings(of: clusterName).part("cloudConfig")
+            ?? CloudSettings(Dictionary(variables) { $1 })
         let client = try VSphereClient(context.requests, server: settings.text("vSphereServer"), sessions: sessions)
         return try await Datacenter(client, cluster: clusterName, settings: settings, store: context.store.url)
     }

@@ -7,10 +7,13 @@ package protocol CloudAccount: Sendable {
     var ids: IDTable { get }
     /// Whether the cloud would create a second object of a name.
     static var allowsNamesakes: Bool { get }
+    /// Gives a creation whose answer was lost some time to show, if repeating it could make a second object.
+    func awaitCreation(because reason: String, of find: () async throws -> Resource?) async throws
 }
 
 extension CloudAccount {
     package static var allowsNamesakes: Bool { false }
+    package func awaitCreation(because reason: String, of find: () async throws -> Resource?) async throws {}
 }
 
 /// A kind of object that is described once, by its schema, and otherwise only says which calls it takes.

@@ -37,8 +37,13 @@ struct KindObject<Kind: CloudKind>: CloudObject {
         var request = resource
         request.document = try Kind.schema.attributes.request(for: attributes, ids: account.ids)
         try await explaining("write") {
-            guard let found else { return try await Kind.create(request, in: account) }
-            try await Kind.update(request, changing: changed, over: found.resource, in: account)
+            if let found { return try await Kind.update(request, changing: changed, over: found.resource, in: account) }
+            do { try await Kind.create(request, in: account) } catch let failure as Failure
+                where failure.kind == .transient
+            {
+                try await account.awaitCreation(because: failure.message) { try await Kind.read(resource, in: account) }
+                throw failure
+            }
         }
     }
 

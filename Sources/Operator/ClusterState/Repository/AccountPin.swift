@@ -10,14 +10,14 @@ package struct AccountPin {
 
     package init(in repository: ClusterRepository) { self.repository = repository }
 
-    /// Throws if a cluster was built in another account than that of the credentials, which is only asked for then.
+    /// Throws if the store names a cluster's account, unless the credentials are known to be for that one.
     package func refuseOtherAccount(of name: String, than current: () async throws -> String?) async throws {
         let key = try ClusterLayout(clusterName: name).account()
         guard let bytes = try await repository.store.read(key)?.bytes else { return }
         try StoredFormat.check(bytes, of: key)
-        guard let built = (try? JSONValue(parsing: bytes))?["account"]?.string, let current = try await current(),
-            current != built
-        else { return }
+        guard let built = (try? JSONValue(parsing: bytes))?["account"]?.string else { return }
+        let current = try await current() ?? "an account that the cloud does not name"
+        guard current != built else { return }
         throw CommandFailure(
             "\(name) was built in the account \(built), but these credentials are for \(current)",
             remedy:

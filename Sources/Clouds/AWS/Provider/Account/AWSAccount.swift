@@ -96,7 +96,9 @@ actor AWSAccount {
         var all: [(name: String, id: String, found: AWSAnswer)] = []
         for resource in resources {
             guard var name = resource.identity else { continue }
-            if all.contains(where: { $0.name == name }) { name += "#\(resource.id)" }
+            // A copy keeps its name once the first one is gone, or it would count as gone too.
+            let copy = "\(name)#\(resource.id)"
+            if all.contains(where: { $0.name == name }) || self.name(of: resource.id) == copy { name = copy }
             remember(resource.id, as: kind, name)
             all.append((name, resource.id, resource.found))
         }
@@ -125,8 +127,10 @@ actor AWSAccount {
 
     func links<Target>(to ids: [String]) -> Links<Target> { Links(ids.map { link(to: $0) }) }
 
+    func knownID(of kind: String, _ name: String) -> String? { ids.id(of: ResourceReference(kind: kind, name: name)) }
+
     func id(of kind: String, _ name: String) throws -> JSONValue {
-        guard let id = ids.id(of: ResourceReference(kind: kind, name: name)) else {
+        guard let id = knownID(of: kind, name) else {
             throw Failure(.permanent, code: "aws-object-gone", "\(kind) \(name) has disappeared", hint: "try again")
         }
         return .string(id)

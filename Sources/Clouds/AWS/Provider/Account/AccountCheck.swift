@@ -9,8 +9,10 @@ import ObjectStores
 
 /// Finds the permissions and quotas that an account certainly lacks, for a plan or for a cluster's whole life.
 ///
-/// Each of its calls may fail, which only leaves that question open.
-struct AccountCheck {
+/// Each of its calls may fail, which leaves that question open, and is noted.
+final class AccountCheck {
+    /// Its notes name the questions without an answer.
+    fileprivate var open = AccountSurvey()
     private let client: AWSClient
     /// The answer to `GetCallerIdentity`.
     private let caller: AWSAnswer
@@ -29,15 +31,14 @@ struct AccountCheck {
     static func check(_ changes: [PlanEntry], in account: AWSAccount, isPreview: Bool) async throws -> [PlanEntry] {
         let actions = Set(changes.flatMap { PermissionTable.actions(for: $0) })
         guard !actions.isEmpty else { return changes }
-        let check = try await ifPossible { try await Self(account.client) { try await account.caller(asking: $0) } }
-        guard let check else { return changes }
+        let check = try await Self(account.client) { try await account.caller(asking: $0) }
         let (doubted, missing) = try await check.denied(among: actions, of: changes, refusing: !isPreview)
         var plan = noting(missing, isCertain: true, in: changes)
         plan = noting(doubted.subtracting(missing), isCertain: false, in: plan)
         for quota in Quota.all {
             let own = changes.filter { $0.kind == quota.kind }
             let added = own.count { $0.action == .create } - own.count { $0.action == .delete }
-            guard let excess = try await check.excess(over: quota, adding: added)?.text,
+            guard let excess = await check.excess(over: quota, adding: added)?.text,
                 let place = plan.firstIndex(where: { $0.kind == quota.kind && $0.action == .create })
             else { continue }
             guard isPreview else { throw refusal(of: excess, over: quota) }
@@ -45,6 +46,7 @@ struct AccountCheck {
             plan[place].notes.append(note)
             plan[place].obstacles.append(note)
         }
+        plan[0].notes += check.open.notes
         return plan
     }
 
@@ -75,12 +77,13 @@ struct AccountCheck {
         refusing: Bool
     ) async throws -> (doubted: Set<String>, missing: Set<String>) {
         guard let principal else { return ([], []) }
-        var doubted = try await ifPossible { try await principal.doubted(among: actions, client) } ?? []
-        if doubted.contains(PermissionTable.linking), try await !lacksLinkedRole(for: changes) {
+        var doubted =
+            await open.asking(about: "the permissions") { try await principal.doubted(among: actions, client) } ?? []
+        if doubted.contains(PermissionTable.linking), await !lacksLinkedRole(for: changes) {
             doubted.remove(PermissionTable.linking)
         }
         guard !doubted.isEmpty else { return ([], []) }
-        let policies = try await ifPossible { try await principal.policies(client) }
+        let policies = await open.asking(about: "the policies") { try await principal.policies(client) }
         guard let policies else { return (doubted, []) }
         let missing: Set<String> = doubted.filter { policies.omit($0) || policies.forbid($0) }
         guard missing.isEmpty || !refusing else {
@@ -91,10 +94,10 @@ struct AccountCheck {
     }
 
     /// Whether IAM says that a service has not been used in the account yet.
-    private func lacksLinkedRole(for changes: [PlanEntry]) async throws -> Bool {
+    private func lacksLinkedRole(for changes: [PlanEntry]) async -> Bool {
         let roles = changes.filter { $0.action == .create }.compactMap { PermissionTable.linkedRoles[$0.kind] }
         for role in Set(roles).sorted() {
-            let isMissing = try await ifPossible {
+            let isMissing = await open.asking(about: "the role \(role)") {
                 try await client.unlessAbsent { try await $0.call(.iam, "GetRole", ["RoleName": .string(role)]) } == nil
             }
             if isMissing == true { return true }
@@ -127,8 +130,10 @@ struct AccountCheck {
         )
     }
 
-    private func excess(over quota: Quota, adding added: Int) async throws -> AccountSurvey.Lack? {
-        try await ifPossible { try await quota.excess(adding: added, in: caller["Account"], client) }
+    private func excess(over quota: Quota, adding added: Int) async -> AccountSurvey.Lack? {
+        await open.asking(about: "the quota of \(quota.title)") {
+            try await quota.excess(adding: added, in: caller["Account"], client)
+        }
     }
 }
 
@@ -143,7 +148,9 @@ extension AccountCheck {
         do {
             policies = try await principal.policies(client)
         } catch {
-            guard (error as? Failure)?.isCloudDenial == true else { return }
+            guard (error as? Failure)?.isCloudDenial == true else {
+                return result.note(error, about: "the policies")
+            }
             let all = needed + PermissionTable.actions(for: [.checks])
             result.grantOfAll = principal.command(granting: OperatorPolicy.document(allowing: all))
             return result.notes.append(
@@ -174,7 +181,7 @@ extension AccountCheck {
             VPC.kind: spec.networkID == nil ? 1 : 0, ElasticIP.kind: exits.values.count { $0[0].egress == nil },
         ]
         for quota in Quota.all {
-            if let lack = try? await excess(over: quota, adding: added[quota.kind, default: 0]) {
+            if let lack = await excess(over: quota, adding: added[quota.kind, default: 0]) {
                 result.lacks.append(lack)
             }
         }
@@ -205,7 +212,9 @@ extension AccountCheck {
                 )
             )
         } catch {
-            guard (error as? Failure)?.code == "aws-bucket-missing" else { return }
+            guard (error as? Failure)?.code == "aws-bucket-missing" else {
+                return result.note(error, about: "the discovery store")
+            }
             result.lacks.append(
                 AccountSurvey.Lack(
                     "\(client.region) has no bucket for the discovery store \(location.url)",
@@ -222,10 +231,12 @@ extension AWSCloud: AccountSurveying {
         at stage: AccountSurvey.Stage,
         sharesKeyring: Bool
     ) async -> AccountSurvey {
-        guard checksAccount, let client = try? await client(cluster.name),
-            let check = try? await AccountCheck(client, identify: { try await $0.call(.sts, "GetCallerIdentity", [:]) })
-        else { return AccountSurvey() }
         var survey = AccountSurvey()
+        guard checksAccount else { return survey }
+        let check = await survey.asking(about: "the account") {
+            try await AccountCheck(client(cluster.name)) { try await $0.call(.sts, "GetCallerIdentity", [:]) }
+        }
+        guard let check else { return survey }
         let purposes = OperatorPolicy.purposes(of: cluster, sharesKeyring: sharesKeyring)
         await check.surveyPermissions(for: purposes, in: &survey)
         if stage != .existing { await check.surveyProcessors(of: cluster, in: &survey) }
@@ -233,10 +244,7 @@ extension AWSCloud: AccountSurveying {
             await check.surveyNetworkQuotas(of: cluster, in: &survey)
             await check.surveyDiscoveryStore(of: cluster, in: &survey)
         }
+        survey.notes += check.open.notes
         return survey
     }
-}
-
-private func ifPossible<Value>(_ calls: () async throws -> Value?) async throws -> Value? {
-    do { return try await calls() } catch let error where !(error is CancellationError) { return nil }
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import AWSMachine
+import CloudClients
 import CloudObjects
 import Clouds
 import ClusterAPI
@@ -14,8 +15,11 @@ struct ClusterDeletion {
     /// Throws if others depend on the cluster's network.
     init(of found: AWSSnapshot) async throws {
         self.found = found
-        // One of them may be somebody's backup.
-        try await found.refuseDuplicates(of: EBSVolume.kind)
+        // A volume that an update has made twice goes too, but one from a snapshot may be somebody's backup.
+        try await found.refuseDuplicates {
+            let isCopied = !($0.found["snapshotId"] + $0.found["sourceVolumeId"]).isEmpty
+            return $0.kind == EBSVolume.kind && (isCopied || $0.found.tags[found.account.names.identityTag] == nil)
+        }
         let lookalikes = found.lookalikes
         objects =
             try await found.objects.filter { !lookalikes.contains("\($0.reference)") }
@@ -45,7 +49,7 @@ struct ClusterDeletion {
         inventory.volumes = []
         for object in objects where !(object is VPC || object is DetachedInstance) {
             let reference = object.reference
-            let id = try? await found.account.id(of: reference.kind, reference.name).string
+            let id = await found.account.knownID(of: reference.kind, reference.name)
             inventory.others.append([
                 object is EBSVolume ? "volume" : reference.kind, reference.name,
                 (object as? ControllerResource)?.id ?? id ?? "-",
@@ -74,6 +78,18 @@ struct ClusterDeletion {
                     progress: progress
                 )
             }
+        }
+    }
+
+    /// Waits until the listings show nothing of the cluster any more.
+    func confirm() async throws {
+        guard !objects.isEmpty else { return }
+        let (client, lookalikes) = (found.account.client, found.lookalikes)
+        try await client.calls.awaitAbsence {
+            let account = try await found.cloud.connect(to: found.account.names.cluster, isForDeletion: true)
+            let now = try await client.unlessAbsent { _ in try await AWSSnapshot(of: account, in: found.cloud) }
+            let left = now?.objects.filter { DeletionStage(of: $0) != nil }.map { "\($0.reference)" }
+            return left?.filter { !lookalikes.contains($0) } ?? ["a resource that is just going"]
         }
     }
 

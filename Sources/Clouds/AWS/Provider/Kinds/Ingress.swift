@@ -111,8 +111,8 @@ struct Ingress: AWSObject {
             case .network(let network): permission["IpRanges"] = source("CidrIp", .string(network))
             case .group(let other):
                 // Somebody else's group is known by its ID.
-                let id = try? await account.id(of: SecurityGroup.kind, other)
-                permission["Groups"] = source("GroupId", id ?? .string(other))
+                let id = await account.knownID(of: SecurityGroup.kind, other)
+                permission["Groups"] = source("GroupId", .string(id ?? other))
             }
             permissions.append(permission)
         }

@@ -174,7 +174,7 @@ struct LaunchTemplate: AWSObject, Tagged {
             return
         }
         try await account.retag(found.id, from: found.tags, to: tags)
-        if changed != ["tags"] { try await account.ec2("CreateLaunchTemplateVersion", parameters) }
+        if changed != ["tags"] { _ = try await account.createOnce("CreateLaunchTemplateVersion", parameters) }
     }
 
     func remove(in account: AWSAccount) async throws {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import AWSMachine
+import CloudClients
 import CloudObjects
 import ClusterAPI
 import Core
@@ -15,7 +16,7 @@ struct PinnedDefaults {
 }
 
 extension PinnedDefaults {
-    init(of cluster: ResolvedCluster, in found: AWSSnapshot) async {
+    init(of cluster: ResolvedCluster, in found: AWSSnapshot) async throws {
         self.init()
         for object in found.objects {
             if let volume = object as? EBSVolume { encryption[volume.name] = volume.settings.isEncrypted }
@@ -25,7 +26,9 @@ extension PinnedDefaults {
         let members = cluster.cluster.spec.etcdClusters.flatMap(\.etcdMembers)
         guard members.contains(where: { !EBSSettings($0.cloudSettings, .etcd).isEncrypted }) else { return }
         // A caller who may not ask gets what the spec says.
-        let answer = try? await found.account.client.call(.ec2, "GetEbsEncryptionByDefault", [:])
+        let answer = try await unlessHidden {
+            try await found.account.client.call(.ec2, "GetEbsEncryptionByDefault", [:])
+        }
         encryptsByDefault = answer?["ebsEncryptionByDefault"] == "true"
     }
 }

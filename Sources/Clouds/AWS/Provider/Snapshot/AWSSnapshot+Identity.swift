@@ -6,11 +6,12 @@ import Core
 
 extension AWSSnapshot {
     /// Refuses to choose between resources that claim one name, and says which of them is in use.
-    func refuseDuplicates(of kind: String? = nil) async throws {
-        let claims = Dictionary(grouping: tagged.filter { $0.identity != nil && $0.kind == kind ?? $0.kind }) {
+    func refuseDuplicates(including isRefused: (TaggedResource) -> Bool = { _ in true }) async throws {
+        let claims = Dictionary(grouping: tagged.filter { $0.identity != nil }) {
             "\($0.kind)/\($0.identity ?? "")"
         }
-        guard let (name, rivals) = claims.filter({ $1.count > 1 }).min(by: { $0.key < $1.key }) else { return }
+        let refused = claims.filter { $1.count > 1 && $1.contains(where: isRefused) }
+        guard let (name, rivals) = refused.min(by: { $0.key < $1.key }) else { return }
         var uses: [String] = []
         for rival in rivals {
             let users = await users(of: rival)

@@ -45,9 +45,8 @@ struct AWSSnapshot: OwnedSnapshot {
             ? Ownership(of: account.names.cluster, resource: nil, tags: [:]) : found
     }
 
-    /// A plan can do without the account, so a call that fails only leaves it open.
-    func location() async -> CloudLocation? {
-        CloudLocation(account: try? await account.number(), region: account.client.region)
+    func location() async throws -> CloudLocation? {
+        CloudLocation(account: try await account.number(), region: account.client.region)
     }
 
     func plan(_ desired: DesiredCloud) async throws -> [PlanEntry] {
@@ -99,7 +98,7 @@ struct AWSSnapshot: OwnedSnapshot {
             overrides: try await FirewallOverrides(of: declaration.cluster, in: self),
             queueSurvey: try await QueueSurvey(for: declaration.cluster.cluster.spec, after: self),
             formerIssuers: FormerIssuers(of: declaration.cluster, in: self),
-            pinned: await PinnedDefaults(of: declaration.cluster, in: self),
+            pinned: try await PinnedDefaults(of: declaration.cluster, in: self),
             account: declaration.cluster.cluster.oidcAudiences == nil ? "" : try await account.number(),
             rolesWithAdditionalPolicy: Set(
                 objects.compactMap { $0 as? IAMRole }.filter { $0.additional != nil }.map(\.name)

@@ -53,7 +53,7 @@ enum Droplet: CloudKind {
     }
 
     private static func document(_ id: String, in account: DigitalOceanAccount) async throws -> JSONValue? {
-        try await unlessAbsent { try await account.call("GET", "droplets/\(id)") }?["droplet"]
+        try await unlessAbsent { try await account.call("GET", "droplets/\(id)") }?.member("droplet")
     }
 
     /// Returns `nil` for a droplet that is not the cluster's.
@@ -104,7 +104,7 @@ enum Droplet: CloudKind {
     }
 
     static func publicAddress(of id: String, in account: DigitalOceanAccount) async throws -> String {
-        address("public", of: try await account.call("GET", "droplets/\(id)")["droplet"] ?? .null) ?? ""
+        address("public", of: try await account.call("GET", "droplets/\(id)").member("droplet")) ?? ""
     }
 
     static func create(_ resource: Resource, in account: DigitalOceanAccount) async throws {

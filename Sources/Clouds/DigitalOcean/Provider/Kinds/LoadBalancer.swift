@@ -43,8 +43,8 @@ enum LoadBalancer: DigitalOceanKind {
     }
 
     static func create(_ resource: Resource, in account: DigitalOceanAccount) async throws {
-        let id = try await account.call("POST", path, body: request(for: resource))["load_balancer"]?.text("id")
-        _ = try await address(of: id ?? "", in: account)
+        let id = try await account.call("POST", path, body: request(for: resource)).member("load_balancer").text("id")
+        _ = try await address(of: id, in: account)
     }
 
     static func update(
@@ -63,7 +63,7 @@ enum LoadBalancer: DigitalOceanKind {
     static func address(of id: String, in account: DigitalOceanAccount) async throws -> String {
         var balancer = JSONValue.null
         try await account.calls.wait(until: "the load balancer is active") {
-            balancer = try await account.call("GET", "\(path)/\(id)")["load_balancer"] ?? .null
+            balancer = try await account.call("GET", "\(path)/\(id)").member("load_balancer")
             return balancer["status"] != "new"
         }
         guard balancer["status"] == "active" else {

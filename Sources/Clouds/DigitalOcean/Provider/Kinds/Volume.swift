@@ -50,7 +50,7 @@ enum Volume: DigitalOceanKind {
     /// Attaches a volume to a droplet, once its last one has let go of it.
     static func attach(_ id: String, to droplet: Int, in account: DigitalOceanAccount) async throws {
         func holders() async throws -> [JSONValue] {
-            try await account.call("GET", "volumes/\(id)")["volume"]?.list("droplet_ids") ?? []
+            try await account.call("GET", "volumes/\(id)").member("volume").list("droplet_ids")
         }
         try await account.calls.whileBusy {
             let now = try await holders()

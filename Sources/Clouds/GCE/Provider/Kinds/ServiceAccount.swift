@@ -41,7 +41,9 @@ enum ServiceAccount: IAMKind {
         let path =
             "\(project.path)/serviceAccounts/\(project.email(of: InstanceRole(rawValue: resource.name) ?? .node)):getIamPolicy"
         _ = try await project.client.calls.wait(upTo: .seconds(60), because: "until all of IAM knows the account") {
-            try? await project.client.call(.iam, "POST", path, query: ["options.requestedPolicyVersion": "3"])
+            try await unlessHidden {
+                try await project.client.call(.iam, "POST", path, query: ["options.requestedPolicyVersion": "3"])
+            }
         }
     }
 

@@ -42,7 +42,9 @@ enum LoadBalancer: OpenStackKind {
     static func completing(_ found: Resource, in project: OpenStackProject) async throws -> Resource {
         func part(_ member: String, _ id: String?) async throws -> JSONValue? {
             guard let id, !id.isEmpty else { return nil }
-            return try await unlessAbsent { try await project.client.call(service, "GET", "\(member)s/\(id)") }?[member]
+            return try await unlessAbsent { try await project.client.call(service, "GET", "\(member)s/\(id)") }?.member(
+                member
+            )
         }
         var balancer = found
         var document = found.document

@@ -54,7 +54,7 @@ extension OpenStackKind {
 
     /// One object as it is now; `nil` if it is gone.
     static func document(_ id: String, in project: OpenStackProject) async throws -> JSONValue? {
-        try await unlessAbsent { try await project.client.call(service, "GET", "\(path)/\(id)") }?[member]
+        try await unlessAbsent { try await project.client.call(service, "GET", "\(path)/\(id)") }?.member(member)
     }
 
     static func create(_ resource: Resource, in project: OpenStackProject) async throws {
@@ -73,7 +73,7 @@ extension OpenStackKind {
         )
         document["description"] =
             document["description"] ?? .string(OwnerMark(project.cluster, resource.name).description)
-        return try await project.client.call(service, "POST", path, body: .object([member: document]))[member] ?? .null
+        return try await project.client.call(service, "POST", path, body: .object([member: document])).member(member)
     }
 
     static func update(

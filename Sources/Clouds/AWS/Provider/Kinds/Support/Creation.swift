@@ -5,9 +5,10 @@ import FoundationEssentials
 
 /// A call that creates a resource of EC2, which a run may want to make again because no listing shows the result.
 struct Creation: Sendable {
-    /// The calls that take a client token, of those whose resources have no unique name.
+    /// The calls that take a client token.
     static let idempotent: Set<String> = [
-        "CreateEgressOnlyInternetGateway", "CreateNatGateway", "CreateRouteTable", "CreateVolume",
+        "CreateEgressOnlyInternetGateway", "CreateLaunchTemplate", "CreateLaunchTemplateVersion", "CreateNatGateway",
+        "CreateRouteTable", "CreateVolume",
     ]
 
     let action: String
