@@ -10,6 +10,8 @@ enum KopsLite {
         let code = await Runner(context: CommandContext(), program: CommandLine.arguments.first ?? "").run(
             Array(CommandLine.arguments.dropFirst())
         )
-        exit(code)
+        guard let failure = StandardStream.output.failure ?? StandardStream.error.failure else { exit(code) }
+        StandardStream.error.report(failure)
+        exit(1)
     }
 }

@@ -46,6 +46,14 @@ final class KubectlConfigurationTests {
         )
     }
 
+    @Test(arguments: [false, true]) func aLockIsBrokenOnlyIfItsJobIsGone(isHeld: Bool) async throws {
+        let descriptor = open("\(folder)/config.lock", O_RDONLY | O_CREAT | O_CLOEXEC, S_IRUSR)
+        defer { close(descriptor) }
+        guard isHeld else { return try await export(to: "config") }
+        flock(descriptor, LOCK_EX)
+        await #expect(throws: CommandFailure.self) { try await export(to: "config") }
+    }
+
     @Test func onlyOurFieldsChange() async throws {
         try write(Self.own, to: "config")
         try await export(to: "config", as: .unchanged)

@@ -38,20 +38,36 @@ struct KubeconfigFile {
         )
     }
 
-    /// Creates the lock file that kubectl also uses, and returns its path; `nil` where none can be created.
-    func lock(by clock: any Clock<Duration>) async throws -> String? {
+    /// Creates the lock file that kubectl also uses, and returns what releases it; `nil` where none can be created.
+    ///
+    /// Ours is readable and held with flock(2), so that one whose process was killed can be recognized.
+    func lock(by clock: any Clock<Duration>) async throws -> (() -> Void)? {
         guard !isStream else { return nil }
         let lock = path + ".lock"
-        for _ in 0..<200 {
-            let descriptor = open(lock, O_RDONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0)
+        for attempt in 1...200 {
+            let descriptor = open(lock, O_RDONLY | O_CREAT | O_EXCL | O_CLOEXEC, S_IRUSR)
             if descriptor >= 0 {
-                close(descriptor)
-                return lock
+                flock(descriptor, LOCK_EX)
+                return {
+                    unlink(lock)
+                    close(descriptor)
+                }
             }
             guard errno == EEXIST else { return nil }
+            // Not at once, since its owner may be just about to hold it.
+            if attempt.isMultiple(of: 20) { Self.removeIfAbandoned(lock) }
             try await clock.sleep(for: .milliseconds(50))
         }
         throw CommandFailure("\(path) is locked by another program", remedy: "if none is running, remove \(lock)")
+    }
+
+    private static func removeIfAbandoned(_ lock: String) {
+        let descriptor = open(lock, O_RDONLY | O_CLOEXEC | O_NONBLOCK)
+        guard descriptor >= 0 else { return }
+        defer { close(descriptor) }
+        var status = stat()
+        guard flock(descriptor, LOCK_EX | LOCK_NB) == 0, fstat(descriptor, &status) == 0 else { return }
+        if status.st_mode & 0o777 == S_IRUSR, status.st_nlink > 0 { unlink(lock) }
     }
 
     /// Writes the file, which keeps its links, its owner and its mode, unless that lets everybody read it.
@@ -75,7 +91,12 @@ struct KubeconfigFile {
         }
         let descriptor = open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0o600)
         guard descriptor >= 0 else { throw failure() }
-        try write(bytes, to: descriptor, mode: mode)
+        do {
+            try write(bytes, to: descriptor, mode: mode)
+        } catch {
+            if found == nil { unlink(URL(fileURLWithPath: path).resolvingSymlinksInPath().path) }
+            throw error
+        }
     }
 
     private func write(_ bytes: Data, to descriptor: Int32, mode: mode_t) throws {

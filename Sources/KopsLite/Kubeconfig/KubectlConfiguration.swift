@@ -148,8 +148,8 @@ struct KubectlConfiguration {
 
     /// Writes the files that a change has made different, and holds the locks of all, taken in kubectl's order.
     private func change(by clock: any Clock<Duration>, _ change: (inout [Kubeconfig]) throws -> Void) async throws {
-        var locks: [String] = []
-        defer { for lock in locks { unlink(lock) } }
+        var locks: [() -> Void] = []
+        defer { for release in locks { release() } }
         var locked: Set<String> = []
         for file in files.sorted(by: { $0.path < $1.path }) where locked.insert(Self.place(of: file)).inserted {
             if let lock = try await file.lock(by: clock) { locks.append(lock) }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterState
 import Foundation
+import Synchronization
+import SystemPackage
 
 /// A command's output.
 ///
@@ -31,8 +33,38 @@ struct Console: Sendable {
 
     /// The streams of the process.
     static let standard = Console(
-        rawOutput: { FileHandle.standardOutput.write(Data($0.utf8)) },
-        rawError: { FileHandle.standardError.write(Data($0.utf8)) },
+        rawOutput: { StandardStream.output.write($0) },
+        rawError: { StandardStream.error.write($0) },
         isTerminal: isatty(STDOUT_FILENO) == 1
     )
+}
+
+/// A stream of the process; a command goes on when it cannot print, and fails at its end.
+final class StandardStream: Sendable {
+    static let output = StandardStream(.standardOutput)
+    static let error = StandardStream(.standardError)
+
+    private let descriptor: FileDescriptor
+    private let firstError = Mutex<String?>(nil)
+
+    init(_ descriptor: FileDescriptor) { self.descriptor = descriptor }
+
+    /// Why a part of the output is lost; `nil` if none is.
+    var failure: String? { firstError.withLock { $0 } }
+
+    func write(_ text: String) {
+        do {
+            try descriptor.writeAll(text.utf8)
+        } catch Errno.brokenPipe {
+            // Nobody reads any more, and SIGPIPE is ignored.
+            Self.error.report("\(Errno.brokenPipe)")
+            exit(1)
+        } catch {
+            firstError.withLock { $0 = $0 ?? "\(error)" }
+        }
+    }
+
+    func report(_ failure: String) {
+        _ = try? descriptor.writeAll("error: the output cannot be written: \(failure); check where it goes\n".utf8)
+    }
 }

@@ -65,6 +65,7 @@ package struct PrivateFile {
         try refusePipe()
         let path = FilePath(URL(fileURLWithPath: path.string).resolvingSymlinksInPath().path)
         let temporary = isNew ? path : FilePath(path.string + ".new")
+        var isCreated = false
         do {
             if !isNew { try? FileManager.default.removeItem(atPath: temporary.string) }
             let file = try FileDescriptor.open(
@@ -73,12 +74,14 @@ package struct PrivateFile {
                 options: [.create, .exclusiveCreate, .closeOnExec],
                 permissions: .ownerReadWrite
             )
+            isCreated = true
             try file.closeAfter {
                 try file.writeAll(bytes)
                 guard fsync(file.rawValue) == 0 else { throw Errno(rawValue: errno) }
             }
             guard isNew || rename(temporary.string, path.string) == 0 else { throw Errno(rawValue: errno) }
         } catch {
+            if isCreated { unlink(temporary.string) }
             throw CommandFailure("\(path) cannot be written: \(error)", remedy: "use another path")
         }
     }
