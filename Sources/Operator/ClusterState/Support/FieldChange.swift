@@ -49,6 +49,7 @@ package struct FieldChange: Equatable {
     private static func difference(from old: String, to new: String) -> [Change] {
         let before = old.split(separator: "\n", omittingEmptySubsequences: false)
         let after = new.split(separator: "\n", omittingEmptySubsequences: false)
+        guard before.count + after.count <= 500 else { return roughDifference(from: before, to: after) }
         let edits = after.difference(from: before).map { edit -> (place: Int, sign: String, line: Substring) in
             switch edit {
             case .remove(let offset, let line, _): (2 * offset, "-", line)
@@ -58,6 +59,30 @@ package struct FieldChange: Equatable {
         return edits.sorted { $0.place < $1.place }.map {
             Change($0.sign, $0.line.trimmingCharacters(in: .whitespaces))
         }
+    }
+
+    /// The same in linear time, since the shortest difference takes quadratic time; it is longer where lines have moved.
+    private static func roughDifference(from before: [Substring], to after: [Substring]) -> [Change] {
+        var (old, new) = (before[...], after[...])
+        // How much more often the rest of the old text has each line than the rest of the new one.
+        var surplus: [Substring: Int] = [:]
+        for line in before { surplus[line, default: 0] += 1 }
+        for line in after { surplus[line, default: 0] -= 1 }
+        var changes: [Change] = []
+        while let line = old.first ?? new.first {
+            if old.first == new.first {
+                (old, new) = (old.dropFirst(), new.dropFirst())
+            } else if let added = new.first,
+                old.isEmpty || surplus[line, default: 0] <= 0 && surplus[added, default: 0] < 0
+            {
+                surplus[added, default: 0] += 1
+                changes.append(Change("+", new.removeFirst().trimmingCharacters(in: .whitespaces)))
+            } else {
+                surplus[line, default: 0] -= 1
+                changes.append(Change("-", old.removeFirst().trimmingCharacters(in: .whitespaces)))
+            }
+        }
+        return changes
     }
 
     /// A spec's value as a message may show it.
