@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package import ClusterState
+import Core
 import StateStore
 
 /// Moves a keyring between an operator's file and the place where operators share it.
@@ -92,6 +93,6 @@ extension KeyringLocation {
     /// Whether the keyring is in the cloud's secret manager, or is meant for it.
     package func belongsInSecretManager() async -> Bool {
         guard !awaitsSharing else { return true }
-        return await (try? available())?.isShared == true
+        return await forHint { try await available() }?.isShared == true
     }
 }

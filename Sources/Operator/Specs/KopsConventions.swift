@@ -51,7 +51,8 @@ package enum KopsConventions {
                 remedy: "use \(base.dropLast(name.count + 1)) as the state store"
             )
         }
-        guard base == folder(of: name, in: repository), let stored = try? await repository.cluster(name),
+        guard base == folder(of: name, in: repository),
+            let stored = try await unlessDamaged({ try await repository.cluster(name) }),
             stored.spec.configBase == nil
         else { return declaration }
         cluster.spec.configBase = nil

@@ -2,6 +2,7 @@
 import ArgumentParser
 import ClusterAPI
 import ClusterState
+import Core
 import StateStore
 
 struct CreateCommand: ContextCommand {
@@ -55,7 +56,9 @@ struct CreateCommand: ContextCommand {
 extension CommandContext {
     /// Names what a written edit has left to the next one; specs that cannot be read are left to the update.
     func warnOfRemainingSteps(of cluster: String, in repository: ClusterRepository) async {
-        let steps = try? await Declaration(clusterName: cluster, objects: []).remainingSteps(in: repository)
+        let steps = await forHint {
+            try await Declaration(clusterName: cluster, objects: []).remainingSteps(in: repository)
+        }
         for step in steps ?? [] { console.note("warning: \(step)") }
     }
 }

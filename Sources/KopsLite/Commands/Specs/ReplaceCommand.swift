@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
 import ClusterState
+import Core
 import Specs
 
 struct ReplaceCommand: ContextCommand {
@@ -51,7 +52,7 @@ struct ReplaceCommand: ContextCommand {
                 try await replacement.apply()
             }
             replacement.print(to: context.console, isDryRun: dryRun)
-            for group in (try? await replacement.unmentionedGroups()) ?? [] {
+            for group in await forHint({ try await replacement.unmentionedGroups() }) ?? [] {
                 context.console.note(
                     "warning: instancegroup/\(group) is not in the file, and stays; to delete it: kopslite delete ig"
                         + " \(group) --name \(replacement.merged.clusterName)"

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import Clouds
 package import ClusterAPI
+import Core
 import StateStore
 
 /// Resolves a cluster whose stored specs have fields that this release refuses, or have lost a group.
@@ -24,11 +25,13 @@ package struct ClusterResolver {
     package func resolvedIfUsable(_ name: String) async throws -> ResolvedCluster? {
         do {
             return try await resolvedToInspect(name)
+        } catch is InvalidCluster, is SpecError, is KeyringError {
+            return nil
+        } catch let failure as Failure where failure.kind == .permanent {
+            return nil
         } catch {
-            switch error {
-            case StoreError.unavailable, StoreError.refused: throw error
-            default: return nil
-            }
+            guard error is CommandFailure || (error as? any PossibleDamage)?.isDamage == true else { throw error }
+            return nil
         }
     }
 
@@ -99,7 +102,8 @@ package struct ClusterResolver {
         do {
             try await LossCheck(in: repository).refuseLostGroup(besides: declared, of: name)
         } catch let loss as CommandFailure {
-            guard let past = try? await PastGeneration(repository.generations(of: name).current()) else { throw loss }
+            let past = try await unlessDamaged { try await PastGeneration(repository.generations(of: name).current()) }
+            guard let past else { throw loss }
             return try await repository.withHosts(past.resolvedToInspect(name, beside: repository))
         }
         return try await resolvedToInspect(name)

@@ -18,7 +18,7 @@ extension ClusterRepository {
         let keyring = try await keyringPlace(of: cluster).existing()
         // Once another operator has done this, a record without a code is a forgery.
         if try keyring.key(of: .controlPlane).authenticatesEtcd != true,
-            await !authenticated.keys.hasMachineKeys(keyring)
+            try await !authenticated.keys.hasMachineKeys(keyring)
         {
             let keys = try await store.list(ClusterLayout(clusterName: cluster).etcd())
             try await addCodes(to: keys.filter { ProtectedObject(at: $0) != nil })
@@ -55,7 +55,7 @@ extension ClusterRepository {
     /// Why a cluster's machines might be able to read its keyring; `nil` if they cannot, or it is not shared.
     package func keyringExposure(of cluster: Cluster, _ groups: [InstanceGroup]) async -> String? {
         guard sharedKeyrings?.cloud == cluster.spec.cloudProvider,
-            (try? await keyringPlace(of: cluster.metadata.name).available())?.isShared == true
+            await forHint({ try await keyringPlace(of: cluster.metadata.name).available() })?.isShared == true
         else { return nil }
         return providers.of(cluster)?.keyringExposure(in: cluster.spec, groups)
     }

@@ -25,7 +25,7 @@ extension ClusterRepository {
     /// The newest generation that was seen in the store, or that is there now.
     package func newestKnown(of cluster: String) async throws -> GenerationManifest? {
         let seen = try await memory(of: cluster).newest
-        let current = try? await generations(of: cluster).current().manifest
+        let current = try await unlessDamaged { try await generations(of: cluster).current().manifest }
         return current?.generation ?? 0 > seen?.generation ?? 0 ? current : seen
     }
 

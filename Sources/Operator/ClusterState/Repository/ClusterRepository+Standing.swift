@@ -20,7 +20,7 @@ extension ClusterRepository {
             standing.fault = .forked(cluster: name, generation: number)
         }
         let isAsSeen = seen == manifest || seen?.generation ?? 0 < number
-        if standing.fault != nil, isAsSeen, let cluster = try? await resolved(name) {
+        if standing.fault != nil, isAsSeen, let cluster = try await ClusterResolver(in: self).resolvedIfUsable(name) {
             // By the specs, since a report may claim any role.
             let controlPlanes = cluster.machines.filter { $0.role == .controlPlane }.map(\.name)
             let trusted = StatusBoard(reports: board.reports.filter { controlPlanes.contains($0.instance) })

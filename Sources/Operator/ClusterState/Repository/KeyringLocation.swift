@@ -105,9 +105,11 @@ package struct KeyringLocation: Sendable {
     /// Whether the operator has named a keyring, which may be that of any cluster.
     var isNamed: Bool { file != nil }
 
-    /// Whether somebody has written the cluster's spec with a keyring.
+    /// Whether somebody has written the cluster's spec with a keyring, or what an interrupted command has left before it.
     func hasAuthenticatedSpec() async throws -> Bool {
-        try await store.read(layout.cluster()).map { ObjectAuthenticator.hasCode($0.bytes) } ?? false
+        if let spec = try await store.read(layout.cluster()) { return ObjectAuthenticator.hasCode(spec.bytes) }
+        return try await store.read(store.list(layout.declared()) + store.list(layout.applied())).values
+            .contains { ObjectAuthenticator.hasCode($0.bytes) }
     }
 
     /// The keyring if it is at hand; commands that only show something work without it.
@@ -116,7 +118,8 @@ package struct KeyringLocation: Sendable {
             return try await read()?.keyring
         } catch is KeyringError {
             return nil
-        } catch StoreError.refused {
+        } catch StoreError.refused(let refusal) where refusal.code == "store-denied" && file == nil && own == nil {
+            // Not everybody may read a keyring that is kept in the store.
             return nil
         }
     }
@@ -131,7 +134,8 @@ package struct KeyringLocation: Sendable {
     private func mayBeShared(_ local: Found?, in shared: SharedKeyring) async throws -> Bool {
         if let local { return shared.isHelper || local.keyring.isShared == true }
         if await shared.isExpected() { return true }
-        return try await !store.read([layout.cluster(), layout.head()]).isEmpty
+        if try await !store.read([layout.cluster(), layout.head()]).isEmpty { return true }
+        return try await !store.contents(of: layout).isEmpty
     }
 
     /// The keyring that the operator has without a vault.
@@ -310,8 +314,14 @@ package struct KeyringLocation: Sendable {
         var keyring = keyring
         let offline = keyring.makeRecoveryKeyring()
         // First, so that no keyring names a recovery key that nobody has.
-        try PrivateFile(Self.recoveryPath(of: keyring, at: path)).write(offline.encoded(), isNew: true)
-        try PrivateFile(path).write(keyring.encoded(), isNew: true)
+        let recovery = Self.recoveryPath(of: keyring, at: path)
+        try PrivateFile(recovery).write(offline.encoded(), isNew: true)
+        do {
+            try PrivateFile(path).write(keyring.encoded(), isNew: true)
+        } catch {
+            try? FileManager.default.removeItem(atPath: recovery)
+            throw error
+        }
         return keyring
     }
 

@@ -73,9 +73,11 @@ package struct KeysetUsage {
 
     /// The control-plane machine with the newest keysets; `nil` if none is known.
     private func holder() async -> String? {
-        let reports = (try? await reports()) ?? []
+        let reports = await forHint { try await self.reports() } ?? []
         if let newest = reports.max(by: { ($0.generation ?? 0) < ($1.generation ?? 0) }) { return newest.instance }
-        let machines = try? await ClusterRepository(reopening: store).resolved(layout.clusterName).machines
+        let machines = await forHint {
+            try await ClusterRepository(reopening: store).resolved(layout.clusterName).machines
+        }
         return machines?.first { $0.role == .controlPlane }?.name
     }
 
@@ -89,7 +91,8 @@ package struct KeysetUsage {
             )
             machines = endpoints.signed.keys.sorted()
         } catch StoreError.corrupt {}
-        return try await store.read(machines.compactMap { try? layout.status(of: "nodeup", on: $0) })
+        let keys = machines.compactMap { try? layout.status(of: "nodeup", on: $0) }
+        return try await store.read(keys)
             .compactMap { MachineReport.status(in: $0.value, at: $0.key) }
     }
 
@@ -103,9 +106,12 @@ extension ClusterRepository {
     ///
     /// - Throws: ``Failure`` `keyset-lost`.
     package func refuseLostKeysets(of cluster: String) async throws {
-        if let opened = try? await secrets(of: cluster), try await !opened.isForeign() {
-            _ = try await opened.keysets()
-            return
+        if try await keyringPlace(of: cluster).available() != nil {
+            let opened = try await secrets(of: cluster)
+            if try await !opened.isForeign() {
+                _ = try await opened.keysets()
+                return
+            }
         }
         let usage = KeysetUsage(store: store, layout: ClusterLayout(clusterName: cluster))
         let lost = try await usage.lost()

@@ -44,7 +44,7 @@ package struct LossCheck {
     private func headNumber(of name: String) async throws -> Int? {
         do {
             return try await repository.generations(of: name).head()?.head.generation
-        } catch {
+        } catch let error as any PossibleDamage where error.isDamage {
             throw CommandFailure(
                 reasons: [
                     "the spec of \(name) is missing from \(repository.store.url), and it is unknown which generation its machines"
@@ -59,7 +59,8 @@ package struct LossCheck {
     /// Throws if a published instance group has no spec: it was lost, since deleting a group publishes a generation
     /// without it.
     package func refuseLostGroup(besides groups: [InstanceGroup], of name: String) async throws {
-        guard let current = try? await repository.generations(of: name).current() else { return }
+        let current = try await unlessDamaged { try await repository.generations(of: name).current() }
+        guard let current else { return }
         let there = Set(groups.map { "spec/instancegroups/\($0.metadata.name).json" })
         let followed = current.manifest.objects.keys.filter { $0.hasPrefix("spec/instancegroups/") }
         var missing = Set(followed).subtracting(there)
@@ -108,13 +109,16 @@ package struct LossCheck {
 
     /// Going back needs the generation's copy of the specs; without it, `revert` and `update` would refer to each other.
     func bringingBack(_ number: Int, of name: String) async -> String {
-        if let newer = try? await generation(newerThan: number, of: name) {
+        if let newer = await forHint({ try await generation(newerThan: number, of: name) }) {
             return
                 "the head of \(name) may be an older copy, since there are signs of generation \(newer): check who can write to the"
                 + " store, and restore \(repository.store.url)/\(name)/head from a backup; only if generation \(number) is the state that you want:"
                 + " kopslite revert \(number) --name \(name) --yes --accept-rollback"
         }
-        guard (try? await hasWholeSources(repository.generations(of: name).current())) == true else {
+        let isWhole = await forHint {
+            try await unlessDamaged { try await hasWholeSources(repository.generations(of: name).current()) } ?? false
+        }
+        guard isWhole != false else {
             return
                 "generation \(number) is damaged too, so restore \(repository.store.url)/\(name)/spec from a backup of the"
                 + " store; or review what an older generation has in generations/N/objects/spec, and write it with"

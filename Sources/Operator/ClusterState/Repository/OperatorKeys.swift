@@ -7,7 +7,7 @@ package import StateStore
 /// Finds an operator's keys for each cluster in a store.
 package actor OperatorKeys: AuthenticationKeys {
     nonisolated let providers: ProviderList
-    private let store: any StateStore
+    nonisolated let store: any StateStore
     private let keyringFile: String?
     private let directory: String?
     nonisolated let shared: SharedKeyrings?
@@ -53,11 +53,11 @@ package actor OperatorKeys: AuthenticationKeys {
         guard let keyring = try await keyring(of: cluster) else { return nil }
         switch kind {
         case .report(let machine):
-            let hasMachineKeys = await hasMachineKeys(keyring)
-            let isAdmitted = await admitsMachines(cluster)
+            let hasMachineKeys = try await hasMachineKeys(keyring)
+            let isAdmitted = try await admitsMachines(cluster)
             return try keyring.authentication(ofMachine: machine, isAdmitted: isAdmitted, isRequired: hasMachineKeys)
         case .etcdRecord, .addresses:
-            let hasMachineKeys = await hasMachineKeys(keyring)
+            let hasMachineKeys = try await hasMachineKeys(keyring)
             let key = try keyring.key(of: .controlPlane)
             let isRequired = kind == .addresses || key.authenticatesEtcd == true || hasMachineKeys
             return keyring.authentication(by: .controlPlane, isRequired: isRequired)
@@ -85,6 +85,7 @@ package actor OperatorKeys: AuthenticationKeys {
     }
 
     package func note(_ change: OwnChange) {
+        guard change.key.parts[1] != "jobs" else { return }
         if deferred == nil { remember([change]) } else { deferred?.append(change) }
     }
 
@@ -127,23 +128,23 @@ package actor OperatorKeys: AuthenticationKeys {
     }
 
     /// Without a spec to say so, machines are not all taken for forgers.
-    private func admitsMachines(_ cluster: String) async -> Bool {
+    private func admitsMachines(_ cluster: String) async throws -> Bool {
         if admitting[cluster] == nil {
-            let spec = try? await JSONValue(
-                parsing: store.read(ClusterLayout(clusterName: cluster).cluster())?.bytes ?? []
-            )
+            let stored = try await store.readUnlessOversized(ClusterLayout(clusterName: cluster).cluster())
+            let spec = stored.flatMap { try? JSONValue(parsing: $0.bytes) }
             note(cloud: spec?["spec"]?["cloudProvider"]?.string ?? "", of: cluster)
         }
         return admitting[cluster] ?? true
     }
 
     /// Another operator, with another copy of the keyring, may have started to require them.
-    func hasMachineKeys(_ keyring: Keyring) async -> Bool {
+    func hasMachineKeys(_ keyring: Keyring) async throws -> Bool {
         if keyring.requiresMachineKeys == true { return true }
         if let known = publishesMachineKeys[keyring.cluster] { return known }
-        guard let current = try? await generations(in: store, signedWith: keyring).current(),
+        let reader = generations(in: store, signedWith: keyring)
+        guard let current = try await unlessDamaged({ try await reader.current() }),
             let name = current.manifest.objects.keys.filter({ $0.hasPrefix("nodes/") }).min(),
-            let config = try? await NodeConfig(name, in: current)
+            let config = try await unlessDamaged({ try await NodeConfig(name, in: current) })
         else { return false }
         publishesMachineKeys[keyring.cluster] = config.hasMachineKeys == true
         return config.hasMachineKeys == true

@@ -32,7 +32,7 @@ package struct PublishedEndpoints {
     /// Only workers' configurations name the keys, and the store may withhold those.
     private static func keysInKeyring(of cluster: String, in repository: ClusterRepository) async throws -> [Data]? {
         guard let keyring = try await repository.keyringPlace(of: cluster).available(),
-            await repository.authenticated.keys.hasMachineKeys(keyring)
+            try await repository.authenticated.keys.hasMachineKeys(keyring)
         else { return nil }
         return try keyring.keys(of: .controlPlane).map { try $0.endpointKey }
     }

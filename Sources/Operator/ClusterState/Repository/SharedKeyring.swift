@@ -19,7 +19,7 @@ package struct SharedKeyring {
     package var isHelper: Bool { keyrings.cloud == nil }
 
     /// The place, for messages.
-    package func place() async -> String { (try? await vault.place()) ?? "the secret manager" }
+    package func place() async -> String { await forHint { try await vault.place() } ?? "the secret manager" }
 
     /// The keyring; `nil` if the vault has none.
     package func read() async throws -> KeyringLocation.Found? {
@@ -32,7 +32,9 @@ package struct SharedKeyring {
         }
     }
 
-    /// The shared keyring if there is one, or else the operator's copy; reading never needs the vault.
+    /// The shared keyring if there is one, or else the operator's copy.
+    ///
+    /// Reading needs no permission for the vault. But without a copy, one that does not answer is an error.
     package func read(insteadOf local: KeyringLocation.Found?) async throws -> KeyringLocation.Found? {
         let shared: KeyringLocation.Found?
         do {
@@ -40,6 +42,13 @@ package struct SharedKeyring {
         } catch let error where !(error is CancellationError) {
             if let path = local?.path {
                 await warn("\(path) is used, because \(Self.refusal(error))", about: "refusal")
+            } else if local == nil, let failure = error as? Failure, failure.kind != .permanent {
+                throw Failure(
+                    .transient,
+                    code: failure.code,
+                    Self.refusal(error),
+                    hint: "try again, or pass a copy with --keyring FILE"
+                )
             }
             return local
         }
@@ -100,21 +109,17 @@ package struct SharedKeyring {
     }
 
     /// Makes way for a new cluster of the same name, and says where the keyring is kept for its backups.
-    func retire(_ entry: VaultEntry) async -> String {
+    func retire(_ entry: VaultEntry) async throws -> String {
         let start = "The keyring, which opens copies of the cluster's backups,"
         guard let former = (vault as? any CloudVault)?.sibling("former-\(entry.bytes.sha256.prefix(8))") else {
             return "\(start) stays in \(await place())"
         }
-        do {
-            let found = try await former.read()
-            if found?.bytes != entry.bytes, try await !former.write(entry.bytes, replacing: found) {
-                throw await lostRace()
-            }
-            try await remove(entry)
-            return "\(start) is kept in \(try await former.place()); to read it: \(try await former.readCommand())"
-        } catch {
-            return "\(start) stays in \(await place()): \(CommandFailure.reason(of: error))"
+        let found = try await former.read()
+        if found?.bytes != entry.bytes, try await !former.write(entry.bytes, replacing: found) {
+            throw await lostRace()
         }
+        try await remove(entry)
+        return "\(start) is kept in \(try await former.place()); to read it: \(try await former.readCommand())"
     }
 
     package func lostRace() async -> CommandFailure {
