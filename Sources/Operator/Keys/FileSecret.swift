@@ -42,6 +42,7 @@ package struct FileSecret {
         isForced: Bool
     ) async throws -> (held: [SecretReader], former: [SecretReader]) {
         let keyring = try await repository.currentKeyring(of: cluster)
+        let change = try await pendingChange()
         let held = try await holders()
         if secret == WellKnownName.kopsEncryptionSecret {
             guard readers == [.controlPlane], !held.isEmpty else {
@@ -52,32 +53,57 @@ package struct FileSecret {
             }
             _ = try EncryptionConfiguration(bytes)
         }
-        guard held.isEmpty || isForced else {
-            throw CommandFailure("\(cluster) already has a secret \(secret)", remedy: "replace it with --force")
+        let exists = CommandFailure("\(cluster) already has a secret \(secret)", remedy: "replace it with --force")
+        for reader in held where !isForced {
+            // An interrupted command is finished with the value that it has begun to write.
+            guard change.unfinished != nil, readers.contains(reader),
+                try await secrets.read(name, of: reader, with: keyring.key(of: .admin))?.bytes == bytes
+            else { throw exists }
         }
-        try await DeletedSecret(secret, of: cluster, in: repository.store).note(keptBy: readers)
-        let former = held.filter { !readers.contains($0) }
-        try await repository.superseding(in: cluster) {
-            for reader in readers {
-                try await secrets.write(
-                    bytes,
-                    as: name,
-                    for: reader,
-                    keyring: keyring,
-                    when: isForced ? .always : .absent
-                )
+        let audience = readers.count == 1 ? " --for \(readers[0].rawValue)" : ""
+        let command =
+            "kopslite create secret \(secret) -f FILE\(audience)\(isForced ? " --force" : "") --name \(cluster)"
+        let current = FileSecret(secret, of: cluster, in: try repository.unpinned)
+        try await change.run(writing: keys) {
+            try await change.begin(finishedBy: command)
+            if !isForced, change.unfinished == nil, try await !current.holders().isEmpty {
+                try await change.withdraw()
+                throw exists
             }
-            // Otherwise the other role would keep receiving the old value.
-            for reader in former { try await secrets.remove(name, for: reader) }
+            try await current.replaceCopies(as: change, for: readers) { reader, condition in
+                try await current.secrets.write(bytes, as: name, for: reader, keyring: keyring, when: condition)
+            }
         }
-        return (held, former)
+        return (held, held.filter { !readers.contains($0) })
+    }
+
+    /// Writes the copies of some roles, and removes those of the others, which would keep receiving the old value.
+    private func replaceCopies(
+        as change: PendingChange,
+        for readers: [SecretReader],
+        write: (SecretReader, WriteCondition) async throws -> ObjectVersion? = { _, _ in nil }
+    ) async throws {
+        // Noted first: a secret that merely vanishes counts as lost.
+        let note = DeletedSecret(secret, of: cluster, in: repository.store)
+        try await change.overwrite(note.key) { try await note.note(keptBy: readers, when: $0) }
+        try await repository.superseding(in: cluster) {
+            for reader in Self.roles {
+                let key = try ClusterLayout(clusterName: cluster).secret(name, for: reader)
+                try await change.overwrite(key) { condition in
+                    if readers.contains(reader) { return try await write(reader, condition) }
+                    if condition != .absent { try await repository.store.remove(key, when: condition) }
+                    return nil
+                }
+            }
+        }
     }
 
     /// The roles that have the secret; throws if none has, and machines do not use it either.
     package func existingReaders() async throws -> [SecretReader] {
         let readers = try await holders()
         let isInUse = try await CurrentConfiguration(of: cluster, in: repository)?.secrets.contains(secret) ?? false
-        guard !readers.isEmpty || isInUse else {
+        let isUnfinished = try await pendingChange().unfinished != nil
+        guard !readers.isEmpty || isInUse || isUnfinished else {
             let others = try await secrets.files(for: .controlPlane) + secrets.files(for: .node)
             throw CommandFailure(
                 "\(cluster) has no secret \(secret)",
@@ -87,7 +113,7 @@ package struct FileSecret {
         return readers
     }
 
-    package func delete(for readers: [SecretReader]) async throws {
+    package func delete() async throws {
         guard secret != WellKnownName.kopsEncryptionSecret else {
             throw CommandFailure(
                 "without \(secret), the API servers could not read what they have encrypted with it",
@@ -95,10 +121,23 @@ package struct FileSecret {
                     "to change its keys, replace it with kopslite create secret \(secret) --name \(cluster) --for control-plane --force -f FILE"
             )
         }
-        // Noted first: a secret that merely vanishes counts as lost.
-        try await DeletedSecret(secret, of: cluster, in: repository.store).note()
-        try await repository.superseding(in: cluster) {
-            for reader in readers { try await secrets.remove(name, for: reader) }
+        let change = try await pendingChange()
+        try await change.run(writing: keys) {
+            try await change.begin(finishedBy: "kopslite delete secret \(secret) --name \(cluster) --yes")
+            try await FileSecret(secret, of: cluster, in: repository.unpinned).replaceCopies(as: change, for: [])
+        }
+    }
+
+    private static let roles = [SecretReader.controlPlane, .node]
+
+    private func pendingChange() async throws -> PendingChange {
+        try await PendingChange("secret \(secret)", of: cluster, in: repository)
+    }
+
+    private var keys: [StoreKey] {
+        get throws {
+            try Self.roles.map { try ClusterLayout(clusterName: cluster).secret(name, for: $0) }
+                + [DeletedSecret(secret, of: cluster, in: repository.store).key]
         }
     }
 
@@ -109,7 +148,7 @@ package struct FileSecret {
 
     private func holders() async throws -> [SecretReader] {
         var readers: [SecretReader] = []
-        for reader in [SecretReader.controlPlane, .node] where try await secrets.has(name, for: reader) {
+        for reader in Self.roles where try await secrets.has(name, for: reader) {
             readers.append(reader)
         }
         return readers

@@ -9,17 +9,17 @@ package import StateStore
 extension KeysetChange {
     /// Adds a key, and returns its ID.
     package func createKey(of reader: SecretReader) async throws -> String {
-        var id = ""
         try await rotate(reader) { keyring in
             if reader != .node { try refuseUnfinished(keyring, reader) }
             let key = try keyring.nextKey(of: reader)
             keyring.readers.append(key)
-            id = key.id
             if reader == .controlPlane { keyring.pending = key.id }
+        } rewriting: { keyring, change in
             // The operators' key is random, so nothing may depend on it before the keyring has it.
-            if reader != .admin { try await ReaderKeyRetirement(in: repository).reseal(for: reader, to: keyring) }
+            guard reader != .admin else { return }
+            try await ReaderKeyRetirement(in: repository).reseal(for: reader, to: keyring, as: change)
         }
-        return id
+        return try await repository.keyringPlace(of: cluster.name).existing().key(of: reader).id
     }
 
     /// Lets the control plane write with its new key, which all of its machines must have.
@@ -54,15 +54,19 @@ extension KeysetChange {
     /// Revokes a key; a role's takes the machine keys with it that were issued with it or by it.
     package func distrustKey(_ id: String, of reader: SecretReader) async throws {
         if reader == .controlPlane { try requireEveryControlPlane() }
+        var retired: ReaderKey?
         try await rotate(reader) { keyring in
             let key = try olderKey(id, of: reader, in: keyring)
+            retired = key
             keyring.retire(key)
             if reader == .controlPlane || reader == .node && !isForced {
                 let holders = try await repository.machines(of: cluster, unknownTo: keyring)
                 try requireReplacement(of: holders, which: "may still have key \(id)")
             }
-            try await ReaderKeyRetirement(in: repository).reseal(for: reader, to: keyring)
-            try await ReaderKeyRetirement(in: repository).replaceCodes(of: key, by: keyring)
+        } rewriting: { keyring, change in
+            let retirement = ReaderKeyRetirement(in: repository)
+            try await retirement.reseal(for: reader, to: keyring, as: change)
+            if let retired { try await retirement.replaceCodes(of: retired, by: keyring) }
         }
     }
 
@@ -116,15 +120,26 @@ extension KeysetChange {
         }
     }
 
-    private func rotate(_ reader: SecretReader, _ change: (inout Keyring) async throws -> Void) async throws {
+    private func rotate(
+        _ reader: SecretReader,
+        _ change: (inout Keyring) async throws -> Void,
+        rewriting rewrite: (Keyring, PendingChange) async throws -> Void = { _, _ in }
+    ) async throws {
+        guard let command else { throw CommandFailure("\(name) is only changed by a command") }
+        func state(of keyring: Keyring) -> String { "\(keyring.keys(of: reader).map(\.id)) \(keyring.pending ?? "")" }
         // Sealing an old copy again would make it look new.
         let standing = try await repository.standing(of: cluster.name)
         if let fault = standing.fault, !standing.isOnlyClaimedByWorkers { throw fault }
         if let replayed = try await ReplayCheck(of: cluster.name, in: repository).failure() { throw replayed }
-        try await applyToKeyring { keyring in
-            let recovery = reader == .admin ? try RecoveryKeyring(at: recoveryFile, of: keyring) : nil
-            try await change(&keyring)
-            try recovery?.adoptReaders(of: keyring)
+        if command.goals[name] != state(of: try await repository.currentKeyring(of: cluster.name)) {
+            try await applyToKeyring { keyring in
+                let recovery = reader == .admin ? try RecoveryKeyring(at: recoveryFile, of: keyring) : nil
+                try await change(&keyring)
+                command.goals[name] = state(of: keyring)
+                try await command.begin()
+                try await rewrite(keyring, command.change)
+                try recovery?.adoptReaders(of: keyring)
+            }
         }
         guard reader != .admin else { return }
         let keyring = try await repository.keyringPlace(of: cluster.name).existing()

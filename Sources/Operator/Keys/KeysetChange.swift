@@ -16,6 +16,8 @@ package struct KeysetChange {
     package var isForced = false
     /// The file of the recovery keyring, which has to learn of the operators' keys.
     package var recoveryFile: String?
+    /// The command that makes the change; without one, it is not marked.
+    package var command: KeyCommand?
 
     /// The keyset of the keys that sign generations; they are in the keyring.
     package static let signing = "signing"
@@ -44,11 +46,18 @@ package struct KeysetChange {
         try refuseDuringTakeover()
         let secrets = try await repository.secrets(of: cluster.name)
         let (keyset, condition) = try await keyset(for: step, in: secrets)
-        try await repository.superseding(in: cluster.name) {
-            try await secrets.write(
-                try steps.reduce(keyset) { try $1.applied(to: $0, of: cluster.name) },
-                when: condition
-            )
+        let changed = try steps.reduce(keyset) { try $1.applied(to: $0, of: cluster.name) }
+        try await repository.superseding(in: cluster.name) { try await write(changed, to: secrets, when: condition) }
+    }
+
+    func write(_ keyset: Keyset, to secrets: ClusterSecrets, when condition: WriteCondition) async throws {
+        let isFirst = command?.change.hasBegun == false
+        try await command?.begin()
+        do {
+            try await secrets.write(keyset, when: condition)
+        } catch let error as StoreError where isFirst && error.code == "store-conflict" {
+            try await command?.change.withdraw()
+            throw error
         }
     }
 
@@ -146,7 +155,7 @@ package struct KeysetChange {
             if isSigning, case .keyExpired = fault { return }
             throw fault
         }
-        if let current = standing.generation, try await isUnpublished(since: current) {
+        if command?.isResumed != true, let current = standing.generation, try await isUnpublished(since: current) {
             throw CommandFailure(
                 "the last change to keyset \(name) has not been published",
                 remedy: "publish it with kopslite update cluster \(cluster.name) --yes, or pass --force"

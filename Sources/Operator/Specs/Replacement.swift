@@ -34,6 +34,7 @@ package struct Replacement {
 
     private let clusterName: String
     private let repository: ClusterRepository
+    private var command: String?
     private var objects: [APIObject] = []
     private var specs: [ObjectChanges.Write] = []
     private var records: [ObjectChanges.Write] = []
@@ -55,6 +56,8 @@ package struct Replacement {
         clusterName = files.clusterName
         self.repository = repository
         let source = files.source ?? "FILE"
+        let option = force == .everything ? " --force" : force == .conflicts ? " --force-conflicts" : ""
+        command = "kopslite replace\(option) -f \(source)"
         var conflicts: [String] = []
         for stated in files.all {
             let key = try files.key(of: stated)
@@ -130,7 +133,8 @@ package struct Replacement {
     ///
     /// Records come last: one that is behind causes a conflict at worst, but one that is ahead would drop the change.
     package func apply() async throws {
-        try await repository.writingMany { try await ObjectChanges(specs + records).apply(in: repository.store) }
+        let changes = ObjectChanges(specs + records, finishedBy: command)
+        try await repository.writingMany { try await changes.apply(in: repository.store) }
     }
 
     /// Adds an object, and returns its merge; without a base, or over a damaged spec, it is taken as it is.

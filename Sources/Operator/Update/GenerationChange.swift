@@ -3,6 +3,7 @@ import CloudObjects
 import ClusterAPI
 import ClusterState
 import Convergence
+import Core
 import Foundation
 import Keys
 import StateStore
@@ -63,6 +64,16 @@ struct GenerationChange: UpdatePart {
     private static func trustChanges(from old: [TrustedKey], to new: [TrustedKey]) -> [Change] {
         let removed: [Change] = old.filter { !new.contains($0) }.map { Change("-", "signing key \($0.id)") }
         return removed + new.filter { !old.contains($0) }.map { Change("+", "signing key \($0.id)") }
+    }
+
+    /// The versions of the specs and secrets that the next generation is made from.
+    func sources() async throws -> GenerationSources {
+        let base = try await unlessDamaged {
+            try await repository.generations(of: cluster.name).head()?.head.generation
+        }
+        return try await repository.sources(of: cluster.name, after: base ?? 0) { name, object in
+            request.past?.isDraft(name, object, after: base) ?? (objects[name] != object.bytes)
+        }
     }
 
     /// What `log` says about the next generation.

@@ -20,6 +20,8 @@ public import NodeAPI
 /// <cluster>/status/<instance>/<agent>.json                                  written by that machine only
 /// <cluster>/status/<instance>/drift.json                                    written by that machine only
 /// <cluster>/jobs/lease.json                                                 which job changes the cloud
+/// <cluster>/jobs/pending/<digest>.json                                      a change of several objects is unfinished
+/// <cluster>/jobs/races/<digest>.json                                        an object was written beside an update
 /// <cluster>/rollout/progress.json                                           the progress of the last rolling update
 /// <cluster>/rollout/takeover.json                                           the progress of a takeover from kops
 /// <cluster>/discovery/api.json                                              where the API servers answer
@@ -140,6 +142,12 @@ public struct ClusterLayout: Sendable, Equatable {
     package func jobs() throws(StoreError) -> StoreKey { try key("jobs") }
     /// The lease of the job that publishes or changes the cloud.
     package func lease() throws(StoreError) -> StoreKey { try key("jobs", "lease.json") }
+
+    /// The marks of unfinished changes of several objects.
+    package func pendingChanges() throws(StoreError) -> StoreKey { try key("jobs", "pending") }
+
+    /// The notes about objects that were written beside an update.
+    package func races() throws(StoreError) -> StoreKey { try key("jobs", "races") }
     /// The progress of a rolling update, which only operators read.
     public func rollout() throws(StoreError) -> StoreKey { try key("rollout", "progress.json") }
     /// Tells control planes, which may not read ``rollout()``, that a rolling update is unfinished.

@@ -145,12 +145,12 @@ struct KeyedCluster {
 
     /// Runs a command that is killed before one of its writes and then finished; for each write, or for a sample.
     func interrupt(_ line: String) async throws {
-        let (objects, revision, copy) = try await (bench.store.objects, keyring.revision, "\(directory)-copy")
+        let (objects, copy) = (await bench.store.objects, "\(directory)-copy")
         try FileManager.default.copyItem(atPath: directory, toPath: copy)
         defer { try? FileManager.default.removeItem(atPath: copy) }
         let start = await bench.store.count
         try await bench.succeed(line)
-        let count = await bench.store.count - start
+        let (count, finished) = try await (bench.store.count - start, keyring.revision)
         for survived in 0..<count where Seeded.isThorough || [count / 3, count - 2, count - 1].contains(survived) {
             await bench.store.restore(objects)
             try FileManager.default.removeItem(atPath: directory)
@@ -159,7 +159,8 @@ struct KeyedCluster {
             #expect(await bench.run(line).code != 0)
             await bench.store.failAfter(writes: .max)
             try await expectHarmony()
-            if try await keyring.revision == revision { try await bench.succeed(line) }
+            try await bench.succeed(line)
+            #expect(try await keyring.revision == finished)
             try await expectHarmony()
         }
     }

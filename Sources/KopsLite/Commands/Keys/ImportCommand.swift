@@ -62,7 +62,12 @@ struct ImportKeypairCommand: ContextCommand {
             let file = input.filename ?? "-"
             held = try MachineKeysets(bytes: try context.readFile(file), origin: file)
         }
-        for keyset in keysets { try await held.restore(keyset, to: secrets, progress: context.console.line) }
+        let layout = secrets.layout
+        let keys = try keysets.flatMap { [try layout.keyset($0), try layout.secret($0, for: .controlPlane)] }
+        // No update is planned while a keyset is lost, so this needs no mark.
+        try await PendingChange(nil, of: name, in: repository).run(writing: keys) {
+            for keyset in keysets { try await held.restore(keyset, to: secrets, progress: context.console.line) }
+        }
         context.console.line()
         context.console.line(
             "To publish it, and restore what else is missing, run: kopslite update cluster \(name) --yes"

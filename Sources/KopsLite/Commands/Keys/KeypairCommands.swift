@@ -42,7 +42,13 @@ struct CreateKeypairCommand: ContextCommand {
     }
 
     func run(in context: CommandContext) async throws {
-        let all = try await options.open(in: context)
+        let files = [("--cert", cert), ("--key", key)].flatMap { option, file in file.map { [option, $0] } ?? [] }
+        try await options.change("create", files + (primary ? ["--primary"] : []), in: context) {
+            try await change($0, context)
+        }
+    }
+
+    private func change(_ all: [KeysetChange], _ context: CommandContext) async throws -> KeypairOptions.Outcome? {
         let work = all[0]
         if let reader = work.reader {
             let next =
@@ -51,24 +57,22 @@ struct CreateKeypairCommand: ContextCommand {
                 case .controlPlane: "Only new machines get it: replace each control-plane machine, then promote it."
                 case .node: "Only new workers get it: replace each worker, then distrust the old keypair."
                 }
-            return work.tell(
-                "Created keypair \(work.name)/\(try await work.createKey(of: reader))",
-                consequence: next,
-                context.console
-            )
+            return (["Created keypair \(work.name)/\(try await work.createKey(of: reader))"], next)
         }
         let years = years ?? 10
         if work.isSigning {
             let key = SigningKey(notAfter: context.world.now.addingTimeInterval(Double(years) * 365 * 86400))
             try await work.applyToSigning { $0.append(key) }
-            return work.tell("Created keypair signing/\(key.id)", context.console)
+            return (["Created keypair signing/\(key.id)"], nil)
         }
-        for work in all {
+        var added: [String: String] = [:]
+        for work in all { added[work.name] = try await work.addedEarlier(isPrimary: primary) }
+        for work in all where added[work.name] == nil {
             let pair = try ownPair(context) ?? work.newPair(years: years)
             try await work.add(pair, isPrimary: primary)
-            context.console.line("Created keypair \(work.name)/\(pair.id)")
+            added[work.name] = pair.id
         }
-        work.tell(nil, context.console)
+        return (all.map { "Created keypair \($0.name)/\(added[$0.name] ?? "")" }, nil)
     }
 
     private func ownPair(_ context: CommandContext) throws -> Keyset.Pair? {
@@ -113,12 +117,15 @@ struct PromoteKeypairCommand: ContextCommand {
     func validate() throws { try options.refuseAll(beside: [id].compactMap(\.self)) }
 
     func run(in context: CommandContext) async throws {
-        let all = try await options.open(in: context)
+        try await options.change("promote", [id].compactMap(\.self), in: context) { try await change($0, context) }
+    }
+
+    private func change(_ all: [KeysetChange], _ context: CommandContext) async throws -> KeypairOptions.Outcome? {
         let work = all[0]
         if work.reader == .controlPlane {
             try await work.promoteControlPlaneKey(id)
             let next = "Once that is applied, write every Secret again, and distrust the old keypair."
-            return work.tell("Promoted keypair \(work.name)", consequence: next, context.console)
+            return (["Promoted keypair \(work.name)"], next)
         }
         guard !work.isSigning, work.reader == nil else {
             throw CommandFailure(
@@ -127,19 +134,21 @@ struct PromoteKeypairCommand: ContextCommand {
             )
         }
         var due: [(work: KeysetChange, id: String?)] = []
+        let isResumed = work.command?.isResumed == true
+        let takesNewest = options.isAll || isResumed && id == nil
         for work in all {
-            let id = options.isAll ? try await work.neighbours().newer.last : id
-            if options.isAll, id == nil { continue }
+            let id = takesNewest ? try await work.neighbours().newer.last : id
+            if takesNewest, id == nil { continue }
             try await work.checkPodsTrust(id, context.world)
             try await work.checkDiscoveryStore(id, context.world)
             due.append((work, id))
         }
-        guard !due.isEmpty else { return context.console.line("No keypair is newer than the one that signs.") }
-        for (work, id) in due {
-            try await work.apply([.promote(id)])
-            context.console.line("Promoted keypair \(work.name)")
+        guard !due.isEmpty || isResumed else {
+            context.console.line("No keypair is newer than the one that signs.")
+            return nil
         }
-        work.tell(nil, consequence: due.compactMap(\.work.accessEnds).first, context.console)
+        for (work, id) in due { try await work.apply([.promote(id)]) }
+        return (due.map { "Promoted keypair \($0.work.name)" }, due.compactMap(\.work.accessEnds).first)
     }
 }
 
@@ -164,7 +173,10 @@ struct TrustKeypairCommand: ContextCommand {
     func validate() throws { try options.refuseAll(beside: ids) }
 
     func run(in context: CommandContext) async throws {
-        let all = try await options.open(in: context)
+        try await options.change("trust", ids, in: context) { try await change($0, context) }
+    }
+
+    private func change(_ all: [KeysetChange], _ context: CommandContext) async throws -> KeypairOptions.Outcome? {
         let work = all[0]
         guard !work.isSigning, work.reader == nil else {
             throw CommandFailure(
@@ -173,8 +185,7 @@ struct TrustKeypairCommand: ContextCommand {
             )
         }
         try await work.apply(ids.map(KeysetStep.trust))
-        for id in ids { context.console.line("Trusted keypair \(work.name)/\(id)") }
-        work.tell(nil, context.console)
+        return (ids.map { "Trusted keypair \(work.name)/\($0)" }, nil)
     }
 }
 
@@ -199,7 +210,10 @@ struct DistrustKeypairCommand: ContextCommand {
     func validate() throws { try options.refuseAll(beside: ids) }
 
     func run(in context: CommandContext) async throws {
-        let all = try await options.open(in: context)
+        try await options.change("distrust", ids, in: context) { try await change($0, context) }
+    }
+
+    private func change(_ all: [KeysetChange], _ context: CommandContext) async throws -> KeypairOptions.Outcome? {
         let work = all[0]
         if work.isSigning || work.reader != nil {
             guard ids.count == 1 else {
@@ -213,7 +227,7 @@ struct DistrustKeypairCommand: ContextCommand {
             } else {
                 try await work.distrustSigningKey(ids[0])
             }
-            return work.tell("Distrusted keypair \(work.name)/\(ids[0])", context.console)
+            return (["Distrusted keypair \(work.name)/\(ids[0])"], nil)
         }
         var due: [(work: KeysetChange, ids: [String])] = []
         for work in all {
@@ -221,11 +235,12 @@ struct DistrustKeypairCommand: ContextCommand {
             for id in ids { try await work.checkTokens(of: id, context.world) }
             if !ids.isEmpty { due.append((work, ids)) }
         }
-        guard !due.isEmpty else { return context.console.line("No trusted keypair is older than the one that signs.") }
-        for (work, ids) in due {
-            try await work.apply(ids.map(KeysetStep.distrust))
-            for id in ids { context.console.line("Distrusted keypair \(work.name)/\(id)") }
+        guard !due.isEmpty || work.command?.isResumed == true else {
+            context.console.line("No trusted keypair is older than the one that signs.")
+            return nil
         }
-        work.tell(nil, consequence: due.compactMap(\.work.accessEnds).first, context.console)
+        for (work, ids) in due { try await work.apply(ids.map(KeysetStep.distrust)) }
+        let done = due.flatMap { work, ids in ids.map { "Distrusted keypair \(work.name)/\($0)" } }
+        return (done, due.compactMap(\.work.accessEnds).first)
     }
 }

@@ -27,8 +27,17 @@ struct KeypairOptions: ParsableArguments {
 
     var isAll: Bool { keyset == "all" }
 
+    typealias Outcome = (done: [String], consequence: String?)
+
     /// Opens the keysets, of which there is at least one, and checks that machines have applied their last changes.
-    func open(in context: CommandContext) async throws -> [KeysetChange] {
+    ///
+    /// `body` changes them, and returns what to say once that is complete.
+    func change(
+        _ verb: String,
+        _ arguments: [String],
+        in context: CommandContext,
+        _ body: ([KeysetChange]) async throws -> Outcome?
+    ) async throws {
         guard isAll || KeysetChange.names.contains(keyset) else {
             throw CommandFailure(
                 "there is no keyset \(keyset)",
@@ -40,16 +49,27 @@ struct KeypairOptions: ParsableArguments {
         let name = try nameOption.resolve(nil, in: context)
         let repository = try await stored.pinned(name)
         let cluster = try await ClusterResolver(in: repository).resolvedToUpdate(name, isBetweenEdits: true)
+        let command = try await KeyCommand(
+            [verb, "keypair", keyset] + arguments,
+            isForced: force,
+            of: name,
+            in: repository
+        )
         let all = (isAll ? KeysetName.controlPlane : [keyset]).map { keyset in
             var work = KeysetChange(keyset, of: cluster, in: repository, now: context.world.now)
-            work.isForced = force
+            work.isForced = command.isForced
             work.recoveryFile = recovery
+            work.command = command
             return work
         }
         let progress = try await all[0].progress()
         if let progress { context.console.note(progress.text) }
         for work in all { try await work.checkFollowed(progress) }
-        return all
+        var result: Outcome?
+        try await command.run(on: all) { result = try await body(all) }
+        guard let result else { return }
+        for line in result.done { context.console.line(line) }
+        all[0].tell(consequence: result.consequence, context.console)
     }
 
     func refuseAll(beside ids: [String]) throws {
@@ -58,9 +78,8 @@ struct KeypairOptions: ParsableArguments {
 }
 
 extension KeysetChange {
-    /// Prints what was done, its consequence and the next steps.
-    func tell(_ done: String?, consequence: String? = nil, _ console: Console) {
-        if let done { console.line(done) }
+    /// Prints the consequence of a change, and the next steps.
+    fileprivate func tell(consequence: String?, _ console: Console) {
         console.line()
         if isSigning || reader != nil { console.line("The keyring has changed: replace your other copies of it.") }
         if recoveryFile != nil { console.line("So has the recovery keyring: replace its copies, and move it offline.") }

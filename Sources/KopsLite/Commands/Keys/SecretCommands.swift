@@ -234,7 +234,7 @@ struct DeleteSecretCommand: ContextCommand {
             context.console.line()
             return context.console.line("Must specify --yes to delete secret")
         }
-        try await file.delete(for: readers)
+        try await file.delete()
         context.console.line("Deleted secret/\(secret)")
         context.console.line(
             "To remove it from machines, run: kopslite update cluster \(cluster) --yes" + remainder(of: secret)

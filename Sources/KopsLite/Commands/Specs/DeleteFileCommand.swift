@@ -32,7 +32,7 @@ struct DeleteFileCommand: ContextCommand {
         )
         var commands: [any ContextCommand] = []
         for declaration in try file.declarations(only: nameOption.name) {
-            commands.append(try await command(for: declaration, in: repository))
+            commands.append(try await command(for: declaration, isFirst: commands.isEmpty, in: repository))
         }
         for command in commands { try await command.run(in: context) }
     }
@@ -40,6 +40,7 @@ struct DeleteFileCommand: ContextCommand {
     /// Refuses objects that do not exist, before any others are deleted.
     private func command(
         for declaration: Declaration,
+        isFirst: Bool,
         in repository: ClusterRepository
     ) async throws
         -> any ContextCommand
@@ -57,8 +58,10 @@ struct DeleteFileCommand: ContextCommand {
                 remedy: "remove the SSHCredential, and run kopslite delete sshpublickey \(name) --yes"
             )
         }
+        let groups = declaration.groups.map(\.metadata.name)
+        // The first command checks by itself, and knows the groups whose deletion was interrupted.
         let existing = try await repository.groups(of: name)
-        let groups = try declaration.groups.map { try existing.named($0.metadata.name, in: name).metadata.name }
+        for group in groups where !isFirst { _ = try existing.named(group, in: name) }
         let override = deletion.cloudonly ? ["--cloudonly"] : []
         return try DeleteInstanceGroupCommand.parse(groups + options.compactMap(\.self) + override)
     }

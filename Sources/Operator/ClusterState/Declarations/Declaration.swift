@@ -64,7 +64,9 @@ package struct Declaration: Sendable {
         try await StoreMarker.ensure(in: store, now: now)
         try await refuseExistingCluster(in: store)
         if cluster != nil { try await refuseRemains(in: store) }
-        return try await writeAll(in: store) { object, key, bytes in
+        var planned: [(outcome: Outcome, changes: [ObjectChanges.Write])] = []
+        for object in all {
+            let (key, bytes) = (try key(of: object), try object.document.encoded())
             let found = try await store.read(key)
             guard found == nil || found?.bytes == bytes else {
                 throw CommandFailure(
@@ -78,9 +80,15 @@ package struct Declaration: Sendable {
                 let record = try await AppliedRecord(of: key, in: store)
                 changes.insert(try record.change(to: object.document, by: author), at: 0)
             }
-            try await ObjectChanges(changes).apply(in: store)
-            return found == nil
+            planned.append((Outcome(reference: object.reference, isWritten: found == nil), changes))
         }
+        if cluster == nil {
+            let command = source.map { "kopslite create -f \($0)" }
+            try await ObjectChanges(planned.flatMap(\.changes), finishedBy: command).apply(in: store)
+        } else {
+            try await writeEach(planned, in: store)
+        }
+        return planned.map(\.outcome)
     }
 
     package func missingCluster(in store: any StateStore) -> CommandFailure {
@@ -132,15 +140,15 @@ package struct Declaration: Sendable {
         )
     }
 
-    private func writeAll(
-        in store: any StateStore,
-        write: (APIObject, StoreKey, [UInt8]) async throws -> Bool
-    ) async throws -> [Outcome] {
+    private func writeEach(
+        _ planned: [(outcome: Outcome, changes: [ObjectChanges.Write])],
+        in store: any StateStore
+    ) async throws {
         var outcomes: [Outcome] = []
         do {
-            for object in all {
-                let isWritten = try await write(object, try key(of: object), try object.document.encoded())
-                outcomes.append(Outcome(reference: object.reference, isWritten: isWritten))
+            for (outcome, changes) in planned {
+                try await ObjectChanges.make(changes.filter(\.isChange), as: nil, in: store)
+                outcomes.append(outcome)
             }
         } catch {
             let done = outcomes.filter(\.isWritten).map(\.reference)
@@ -153,6 +161,5 @@ package struct Declaration: Sendable {
                 ]
             )
         }
-        return outcomes
     }
 }

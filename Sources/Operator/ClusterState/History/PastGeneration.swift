@@ -2,6 +2,7 @@
 package import CloudObjects
 import Clouds
 package import ClusterAPI
+import Core
 import Foundation
 package import StateStore
 
@@ -23,6 +24,8 @@ package struct PastGeneration: Sendable {
     private var obsolete: Set<String> = []
     /// Those among them that were never published, so that no generation has them.
     private var unpublished: [String] = []
+    /// The specs in the store for which it was planned.
+    package private(set) var planned: [String: StoredObject] = [:]
     /// The specs that were written since the current generation, and that stay.
     private var drafts: [String: ObjectVersion] = [:]
 
@@ -42,7 +45,7 @@ package struct PastGeneration: Sendable {
             throw CommandFailure(
                 "generation \(generation.number) does not contain the cluster's specs",
                 remedy: "choose a later one: kopslite log \(generation.manifest.cluster)"
-            )
+            ).asDamage
         }
         self.declared = declared
         addons = try await PublishedAddons(of: generation)
@@ -92,9 +95,11 @@ package struct PastGeneration: Sendable {
     ) async throws {
         var together = declared
         let known = try await repository.sightings(of: cluster)
-        let today = try await repository.declared(cluster).sorted { $0.key < $1.key }
+        planned = try await repository.declared(cluster)
+        let today = planned.sorted { $0.key < $1.key }
         for (name, object) in today where !object.isRejected && declared[name] ?? object.bytes != object.bytes {
-            guard let published = try? await history.first?.object(named: name) else { continue }
+            let published = try await unlessDamaged { try await history.first?.object(named: name) }
+            guard let published else { continue }
             discarded += ObjectDifference(from: [name: published], to: [name: object.bytes]).lines()
         }
         for (name, object) in today where declared[name] == nil {
@@ -104,7 +109,7 @@ package struct PastGeneration: Sendable {
             }
             together[name] = object.bytes
             if !object.isRejected, !known.hasNewer(than: object, at: "\(cluster)/\(name)"),
-                (try? await Rehearsal(beside: repository).resolved(together, of: cluster)) != nil
+                await Rehearsal(beside: repository).isValid(together, of: cluster)
             {
                 if object.writtenAfter == history.first?.number { drafts[name] = object.version }
                 continue
@@ -127,38 +132,79 @@ package struct PastGeneration: Sendable {
         return unpublished.map { PlanEntry(.delete, $0, notes: [reason]) }
     }
 
-    /// What going back does to the current specs.
-    package func edit(of cluster: String, in repository: ClusterRepository) async throws -> DeclarationEdit {
-        let today = try await repository.declared(cluster)
-        let kept: [String: [UInt8]] = today.filter { !obsolete.contains($0.key) }.mapValues(\.bytes)
-        return try DeclarationEdit(of: cluster, from: today, to: kept.merging(declared) { _, past in past })
+    /// What going back does to the specs for which it was planned.
+    package func edit(of cluster: String) throws -> DeclarationEdit {
+        let kept: [String: [UInt8]] = planned.filter { !obsolete.contains($0.key) }.mapValues(\.bytes)
+        return try DeclarationEdit(of: cluster, from: planned, to: kept.merging(declared) { _, past in past })
     }
 
-    /// Replaces the current specs, unless somebody else has changed them in the meantime.
+    /// Whether a spec stays unpublished; it must have been written after `generation`, which the update has checked.
+    package func isDraft(_ name: String, _ object: StoredObject, after generation: Int?) -> Bool {
+        drafts[name] == object.version && object.writtenAfter == generation
+    }
+
+    /// Publishes the generation, and then replaces the specs; no update publishes those in between.
     ///
-    /// Only drafts that were written after `generation`, which the update has checked and replaced, count as new.
-    package func declare(_ cluster: String, over generation: Int?, in repository: ClusterRepository) async throws {
-        let today = try await repository.declared(cluster)
-        for (name, bytes) in declared.sorted(by: { $0.key < $1.key }) where today[name]?.bytes != bytes {
-            try await repository.store.write(
-                bytes,
-                to: StoreKey("\(cluster)/\(name)"),
-                when: today[name].map { .version($0.version) } ?? .absent
-            )
+    /// If publishing fails, the specs do not change either.
+    package func declare(
+        _ cluster: String,
+        over generation: Int?,
+        in repository: ClusterRepository,
+        finishedBy command: String,
+        after publish: () async throws -> Void
+    ) async throws {
+        let (store, changes) = (repository.store, try edit(of: cluster).changes.changes)
+        let change = try await PendingChange(Self.subject, of: cluster, in: repository)
+        try await change.run(writing: changes.map(\.key)) {
+            try await change.begin(finishedBy: command, isOfSpecs: true)
+            do {
+                try await publish()
+            } catch let error as GenerationError {
+                try await change.withdraw()
+                throw error
+            }
+            for write in changes { if let bytes = write.after { try await replace(write, by: bytes, in: store) } }
+            // Written again, so that no release takes them for old copies; whoever has changed one has renewed it.
+            for (name, object) in planned where isDraft(name, object, after: generation) {
+                let key = try StoreKey("\(cluster)/\(name)")
+                do { try await store.write(object.bytes, to: key, when: .version(object.version)) } catch StoreError
+                    .conflict
+                {}
+            }
+            for (name, object) in planned where obsolete.contains(name) {
+                try await store.remove(StoreKey("\(cluster)/\(name)"), when: .version(object.version))
+                guard let group = name.wholeMatch(of: /spec\/instancegroups\/([^\/]+)\.json/)?.1 else { continue }
+                // Under nobody's name, because whoever goes back need not know that a group goes too.
+                try await AppliedRecords(in: repository).noteDeletion(
+                    ofGroups: [String(group)],
+                    of: cluster,
+                    by: "revert"
+                )
+            }
         }
-        // Written again, so that the next update does not take them for old copies.
-        for (name, object) in today where drafts[name] == object.version && object.writtenAfter == generation {
-            try await repository.store.write(
-                object.bytes,
-                to: StoreKey("\(cluster)/\(name)"),
-                when: .version(object.version)
+    }
+
+    /// That of a revert's ``PendingChange``, which any later revert finishes.
+    package static let subject = "revert"
+
+    /// An edit that came after the plan is kept, as if it had come after the revert.
+    private func replace(_ write: ObjectChanges.Write, by bytes: [UInt8], in store: any StateStore) async throws {
+        do {
+            try await store.write(bytes, to: write.key, when: write.before.map { .version($0.version) } ?? .absent)
+        } catch let error as StoreError where error.code == "store-conflict" {
+            guard let before = write.before, let edited = try await store.read(write.key),
+                try await RaceNote.read(at: RaceNote.key(about: write.key), in: store)?.leads(
+                    from: before.stamp,
+                    to: edited
+                ) == true,
+                let base = try? JSONValue(parsing: before.bytes)
+            else { throw error }
+            let merge = try ThreeWayMerge(
+                base: base,
+                ours: JSONValue(parsing: edited.bytes),
+                theirs: JSONValue(parsing: bytes)
             )
-        }
-        for (name, object) in today where obsolete.contains(name) {
-            try await repository.store.remove(StoreKey("\(cluster)/\(name)"), when: .version(object.version))
-            guard let group = name.wholeMatch(of: /spec\/instancegroups\/([^\/]+)\.json/)?.1 else { continue }
-            // Under nobody's name, because whoever goes back need not know that a group goes too.
-            try await AppliedRecords(in: repository).noteDeletion(ofGroups: [String(group)], of: cluster, by: "revert")
+            try await store.write(merge.merged.encoded(), to: write.key, when: .version(edited.version))
         }
     }
 }

@@ -19,14 +19,24 @@ package struct DeletedSecret {
     }
 
     /// Notes that no role is to have the secret, except for some.
-    package func note(keptBy readers: [SecretReader] = []) async throws {
-        try await store.write(encodeForStore(["keptBy": readers]), to: key, when: .always)
+    @discardableResult
+    package func note(
+        keptBy readers: [SecretReader] = [],
+        when condition: WriteCondition = .always
+    ) async throws -> ObjectVersion {
+        try await store.write(encodeForStore(["keptBy": readers]), to: key, when: condition)
     }
 
     /// A note from before the generation that names the secret is about an earlier secret of that name.
     package func concerns(_ reader: SecretReader, since generation: Int?) async throws -> Bool {
         let object = try await store.read(key)
-        if let written = object?.writtenAfter, written < generation ?? 0 { return false }
+        if let object, let written = object.writtenAfter, written < generation ?? 0 {
+            let repository = try ClusterRepository(reopening: store)
+            let current = try await unlessDamaged { try await repository.generations(of: cluster).current() }
+            guard let current, try await repository.isUnpublishedChange(object, at: key, since: current) else {
+                return false
+            }
+        }
         let note = object.flatMap {
             try? JSONDecoder().decode(
                 [String: [SecretReader]].self,

@@ -11,6 +11,9 @@ package struct ObjectChanges: Sendable {
         /// The new bytes; `nil` to delete the object.
         package let after: [UInt8]?
 
+        var isOfSpec: Bool { key.parts[1] == "spec" }
+        var isChange: Bool { before?.bytes != after }
+
         package init(key: StoreKey, before: StoredObject?, after: [UInt8]?) {
             self.key = key
             self.before = before
@@ -19,34 +22,86 @@ package struct ObjectChanges: Sendable {
     }
 
     /// In the order in which they are applied, without unchanged objects.
-    package let changes: [Write]
+    package var changes: [Write] { stated.filter(\.isChange) }
+    /// The subject of the ``PendingChange``, which a repetition has too; `nil` if they need no mark.
+    package fileprivate(set) var subject: String?
+    private let stated: [Write]
+    private let command: String
 
-    package init(_ changes: [Write]) { self.changes = changes.filter { $0.before?.bytes != $0.after } }
+    /// `command` finishes the changes after an interruption; the subject defaults to the names of their specs.
+    package init(_ changes: [Write], subject: String? = nil, finishedBy command: String? = nil) {
+        let specs = changes.filter(\.isOfSpec).map(\.key.description).sorted()
+        stated = changes
+        self.subject = subject ?? (specs.count > 1 ? specs.joined(separator: ", ") : nil)
+        self.command = command ?? "the command again that has begun to write \(specs.joined(separator: ", "))"
+    }
 
     /// Applies the changes; if one fails, those already made are rolled back.
     ///
     /// - Throws: ``StoreError/conflict(key:expected:found:)`` if somebody else has changed an object;
     ///   ``CommandFailure`` if a change could not be rolled back.
-    package func apply(in store: any StateStore) async throws {
+    package func apply(in store: any StateStore, holdsLease: Bool = false) async throws {
+        guard let cluster = stated.first?.key.parts[0] else { return }
+        // Commands ignore a cluster until its own object is there, which comes last.
+        let own = try ClusterLayout(clusterName: cluster).cluster()
+        if stated.contains(where: { $0.key == own && $0.before == nil }) {
+            return try await Self.make(changes, as: nil, in: store)
+        }
+        let change = try await PendingChange(subject, of: cluster, in: ClusterRepository(reopening: store))
+        change.holdsLease = holdsLease
+        let isResumed = change.unfinished != nil
+        // With a new version of every spec, an earlier writer that still runs can neither go on nor go back.
+        let due = stated.filter { $0.isChange || isResumed && $0.isOfSpec && $0.after != nil }
+        try await change.run(writing: due.map(\.key)) {
+            if isResumed || due.count(where: \.isOfSpec) > 1 {
+                try await change.begin(finishedBy: command, isOfSpecs: true)
+            }
+            try await Self.make(due, as: change, in: store)
+        }
+    }
+
+    static func make(_ changes: [Write], as pending: PendingChange?, in store: any StateStore) async throws {
         var done: [(change: Write, version: ObjectVersion?)] = []
         do {
-            for change in changes { done.append((change, try await Self.make(change, in: store))) }
+            for change in changes {
+                done.append((change, try await make(change, in: store)))
+                if change.isOfSpec, change.after != nil { pending?.wrote(change.key, over: change.before?.stamp) }
+            }
         } catch {
             var stuck: [String] = []
             for (change, version) in done.reversed() {
                 do {
-                    try await Self.takeBack(change, version, in: store)
+                    try await takeBack(change, version, in: store)
                 } catch {
                     stuck.append("\(change.key)")
                 }
             }
-            guard !stuck.isEmpty else { throw error }
+            if stuck.isEmpty {
+                // If this fails too, the mark stays.
+                if let pending, pending.hasBegun {
+                    try? await withdraw(pending, after: error, of: changes[done.count], in: store)
+                }
+                throw error
+            }
             throw CommandFailure(
                 reasons: CommandFailure.lines(of: error),
                 details: [
                     "only \(stuck.reversed().joined(separator: ", ")) was written; run the same command again to finish"
                 ]
             )
+        }
+    }
+
+    /// A write whose answer was lost may have had its effect.
+    private static func withdraw(
+        _ pending: PendingChange,
+        after error: any Error,
+        of failed: Write,
+        in store: any StateStore
+    ) async throws {
+        let found = try await ClusterRepository(reopening: store).unpinned.store.read(failed.key)
+        if found?.bytes != failed.after || (error as? StoreError)?.code == "store-conflict" {
+            try await pending.withdraw()
         }
     }
 
@@ -91,10 +146,17 @@ package struct DeclarationEdit: Sendable {
         self.declared = declared
         replaced = before
         self.deletedGroups = Set(deletedGroups)
-        changes = ObjectChanges(
+        var changes = ObjectChanges(
             try Set(before.keys).union(declared.keys).sorted().map { name in
                 .init(key: try StoreKey("\(clusterName)/\(name)"), before: before[name], after: declared[name])
-            }
+            },
+            finishedBy: UpdateCommands(clusterName: clusterName, deletedGroups: deletedGroups).preview + " --yes"
         )
+        // An update finds its other edits again by itself.
+        changes.subject = deletedGroups.isEmpty ? nil : Self.subject(deleting: deletedGroups)
+        self.changes = changes
     }
+
+    /// That of the ``PendingChange`` which deletes some groups.
+    package static func subject(deleting groups: [String]) -> String { "delete \(groups.sorted())" }
 }

@@ -63,6 +63,21 @@ actor PinnedStore: StateStore {
         pin(nil, at: key)
     }
 
+    /// Whether it is a spec, a keyset, an operator's secret or the note of its deletion.
+    static func isSource(_ key: StoreKey) -> Bool {
+        key.parts[1] == "spec" || key.parts.count == 4 && ProtectedObject(at: key) == .secret
+    }
+
+    /// Whether the store still has the specs, keysets and secrets that the view shows, and no others.
+    func isCurrent() async throws -> Bool {
+        for folder in try ["spec", "private"].map({ try StoreKey(parts: [cluster, $0]) }) {
+            let shown = try await read(list(folder).filter(Self.isSource))
+            let stored = try await base.read(base.list(folder).filter(Self.isSource))
+            guard shown.mapValues(\.bytes) == stored.mapValues(\.bytes) else { return false }
+        }
+        return true
+    }
+
     private func pin(_ object: StoredObject?, at key: StoreKey) {
         if isPinned(key) { objects[key] = .some(object) }
     }
@@ -75,7 +90,10 @@ actor PinnedStore: StateStore {
     /// The first listing of all specs, or of all secrets; `nil` for a key that is among neither.
     private func listing(around key: StoreKey) async throws -> Set<StoreKey>? {
         guard let folder = folder(of: key), ["spec", "private"].contains(folder) else { return nil }
-        return try await firstListing(of: StoreKey(parts: [cluster, folder]))
+        let prefix = try StoreKey(parts: [cluster, folder])
+        // The head comes first, since what was read before an update would look like an old copy beside its head.
+        if listings[prefix] == nil { _ = try await readUnlessOversized(ClusterLayout(clusterName: cluster).head()) }
+        return try await firstListing(of: prefix)
     }
 
     private func firstListing(of prefix: StoreKey) async throws -> Set<StoreKey> {
@@ -91,6 +109,20 @@ actor PinnedStore: StateStore {
 }
 
 extension ClusterRepository {
+    /// The repository with the store as it is, even if this is a view.
+    package var unpinned: ClusterRepository {
+        get throws {
+            let (keys, witness) = (authenticated.keys, authenticated.witness)
+            return try ClusterRepository(reopening: AuthenticatedStore(keys.store, keys: keys, witness: witness))
+        }
+    }
+
+    /// Whether this view shows the specs, keysets and secrets that the store has at this moment.
+    package func isCurrent() async throws -> Bool {
+        guard let view = authenticated.base as? PinnedStore else { return true }
+        return try await view.isCurrent()
+    }
+
     /// The repository behind a new ``PinnedStore``, for one decision; whatever waits for a change must not use it.
     package func pinned(_ cluster: String) async throws -> ClusterRepository {
         // Until codes are required nothing is authentic, and a copy from before they were added would be rejected.

@@ -8,8 +8,9 @@ package struct ReaderKeyRetirement {
     package init(in repository: ClusterRepository) { self.repository = repository }
 
     /// Seals the secrets that a reader can open to the keys of a keyring, and to no others.
-    package func reseal(for reader: SecretReader, to keyring: Keyring) async throws {
-        let secrets = SecretStore(store: repository.store, layout: ClusterLayout(clusterName: keyring.cluster))
+    package func reseal(for reader: SecretReader, to keyring: Keyring, as change: PendingChange) async throws {
+        let layout = ClusterLayout(clusterName: keyring.cluster)
+        let secrets = SecretStore(store: repository.store, layout: layout)
         try await repository.superseding(in: keyring.cluster) {
             for role in ReaderKeyList.roles where reader == role || reader == .admin {
                 for name in try await secrets.names(for: role) {
@@ -23,6 +24,7 @@ package struct ReaderKeyRetirement {
                         keyring: keyring,
                         when: .version(old.version)
                     )
+                    change.wrote(try layout.secret(name, for: role), over: old.stamp)
                 }
             }
         }
@@ -47,7 +49,9 @@ package struct ReaderKeyRetirement {
     private func places(writtenBy reader: SecretReader, of cluster: String) async throws -> [StoreKey] {
         let layout = ClusterLayout(clusterName: cluster)
         switch reader {
-        case .admin: return try await repository.writtenByOperators(of: cluster) + [layout.rollout()]
+        case .admin:
+            let notes = try await repository.store.list(layout.jobs()).filter { ProtectedObject(at: $0) != nil }
+            return try await repository.writtenByOperators(of: cluster) + [layout.rollout()] + notes
         case .controlPlane:
             return try await repository.store.list(layout.etcd()).filter { ProtectedObject(at: $0) != nil } + [
                 layout.addresses()

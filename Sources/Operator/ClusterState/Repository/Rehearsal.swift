@@ -31,6 +31,12 @@ package struct Rehearsal {
         )
     }
 
+    /// Whether some specs declare a cluster; nothing but memory is read, so any error is theirs.
+    func isValid(_ specs: [String: [UInt8]], of cluster: String) async -> Bool {
+        do { _ = try await resolved(specs, of: cluster) } catch { return false }
+        return true
+    }
+
     /// The cluster that some specs declare.
     package func resolved(_ specs: [String: [UInt8]], of cluster: String) async throws -> ResolvedCluster {
         try await repository(of: specs, cluster).resolved(cluster)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import Core
+import Foundation
 package import StateStore
 
 /// Finds authentic objects that somebody has put back from an older copy of the store, before they are signed again.
@@ -30,11 +31,7 @@ package struct ReplayCheck {
             return
         }
         if let failure = try await superseded() { throw failure }
-        if standing.place == PublicationBase(nil) {
-            // The first publication may have been interrupted.
-            let remains = try await repository.store.list(ClusterLayout(clusterName: name).generations())
-            if remains.allSatisfy({ $0.parts[2] == "1" }) { return }
-        }
+        if standing.place == PublicationBase(nil), try await hasOnlyFirstAttempts() { return }
         if case .untrusted = fault, !found.keyring.isRecovering {
             throw refusal("\(fault); your copy of the keyring may be outdated")
         }
@@ -47,6 +44,17 @@ package struct ReplayCheck {
             "\(repository.store.url) no longer has generation \(newest.generation) of \(name) intact, and the next one"
                 + " would differ from it in \(changed.sorted().joined(separator: ", "))"
         )
+    }
+
+    /// Whether all generations in the store are what interrupted first publications have left, which have no parent.
+    private func hasOnlyFirstAttempts() async throws -> Bool {
+        let remains = try await repository.store.list(ClusterLayout(clusterName: name).generations())
+        guard remains.isEmpty || remains.contains(where: { $0.parts[2] == "1" }) else { return false }
+        let manifests = remains.filter { $0.parts[2] != "1" && $0.parts.dropFirst(3) == ["manifest.json"] }
+        return try await repository.store.read(manifests).values.allSatisfy { object in
+            let manifest = try? JSONDecoder().decode(GenerationManifest.self, from: Data(object.bytes))
+            return manifest.map { $0.parent == nil } ?? false
+        }
     }
 
     /// Names the specs and secrets that are older than the current generation; `nil` if there are none.
@@ -72,6 +80,14 @@ package struct ReplayCheck {
         guard let current, current.manifest.isFromKeyring else { return nil }
         let replayed = try await replayed(since: current).filter(isJudged)
         guard !replayed.isEmpty else { return nil }
+        if let revert = try await PendingChange(PastGeneration.subject, of: name, in: repository).unfinished,
+            replayed.allSatisfy({ ProtectedObject(at: $0) == .spec })
+        {
+            return CommandFailure(
+                "a revert of \(name) has not written its specs yet",
+                remedy: "wait for it, or if it was interrupted, run \(revert.command)"
+            )
+        }
         let remedy =
             replayed.contains { ProtectedObject(at: $0) == .secret }
             ? "create such a secret again with --force, or delete it" : commands.undo(current: current.number)
@@ -96,11 +112,14 @@ package struct ReplayCheck {
         guard commands.past == nil, !known.objects.isEmpty else { return nil }
         let specs = if let specs { specs } else { try await repository.declared(name) }
         let deleted = commands.deletedGroups.map { "spec/instancegroups/\($0).json" }
-        let paths = specs.filter { path, object in
-            !object.isRejected && known.hasNewer(than: object, at: "\(name)/\(path)") && !deleted.contains(path)
-                && object.bytes.sha256 != current?.manifest.objects[path]
-                && object.writtenAfter ?? 0 >= current?.number ?? 0
-        }.keys.sorted()
+        var paths: [String] = []
+        for (path, object) in specs.sorted(by: { $0.key < $1.key }) {
+            guard !object.isRejected, known.hasNewer(than: object, at: "\(name)/\(path)"), !deleted.contains(path),
+                object.bytes.sha256 != current?.manifest.objects[path],
+                try await repository.isUnpublishedChange(object, at: StoreKey("\(name)/\(path)"), since: current)
+            else { continue }
+            paths.append(path)
+        }
         guard !paths.isEmpty else { return nil }
         return CommandFailure(
             reasons: paths.map { "\(repository.store.url)/\(name)/\($0) is an older copy of what was there earlier" },
@@ -111,7 +130,7 @@ package struct ReplayCheck {
     /// Says that the head is missing or older than one that this operator has seen; `nil` if it is neither.
     package func olderHead() async throws -> CommandFailure? {
         guard let seen = try await repository.memory(of: name).newest?.generation else { return nil }
-        let current = try? await repository.generations(of: name).head()?.head.generation
+        let current = try await unlessDamaged { try await repository.generations(of: name).head()?.head.generation }
         return (current ?? 0) >= seen
             ? nil : refusal("\(repository.store.url) no longer has generation \(seen) of \(name)")
     }
@@ -149,8 +168,10 @@ package struct ReplayCheck {
                 (objects[key], published[key]) = (object, current.manifest.objects[path])
             }
         }
-        return objects.filter { key, object in
-            !object.isRejected && object.bytes.sha256 != published[key] && object.writtenAfter ?? 0 < current.number
-        }.keys.sorted()
+        var replayed: [StoreKey] = []
+        for (key, object) in objects where !object.isRejected && object.bytes.sha256 != published[key] {
+            if try await !repository.isUnpublishedChange(object, at: key, since: current) { replayed.append(key) }
+        }
+        return replayed.sorted()
     }
 }

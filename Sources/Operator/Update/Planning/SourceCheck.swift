@@ -49,7 +49,9 @@ struct SourceCheck: UpdatePart {
         // The files of an earlier generation have passed before.
         if let past = request.past {
             var current: AssetLock?
-            if let generation = stored.standing.generation { current = try? await PastGeneration(generation).lock }
+            if let generation = stored.standing.generation {
+                current = try await unlessDamaged { try await PastGeneration(generation).lock }
+            }
             lock = try past.lock.completed(from: current ?? past.lock, for: assets)
             if past.keepsAgents {
                 warnings.append(
@@ -69,6 +71,7 @@ struct SourceCheck: UpdatePart {
         let libraries = AgentLibraryCheck(cluster: cluster, cloud: options.leavesMachines ? nil : cloud, world: world)
         warnings += try await libraries.run(on: lock)
         let specs = try await validatedSpecs()
+        warnings += try await refuseUnfinishedChanges()
         return CheckedSources(
             versionChanges: versionChanges,
             lock: lock,
@@ -90,6 +93,30 @@ struct SourceCheck: UpdatePart {
         return await RemovedAPIUse(of: cluster, before: minor, in: repository, world).warnings
     }
 
+    /// A recovery brings all objects itself, and a dump only reads.
+    private func refuseUnfinishedChanges() async throws -> [String] {
+        guard !request.isRecovery, !options.withholdsFreeText else { return [] }
+        // They were read before this view was.
+        if let read = request.edit?.replaced ?? request.past?.planned {
+            let stored = try await repository.declared(cluster.name).mapValues(\.bytes)
+            guard stored == read.mapValues(\.bytes) || stored == request.edit?.declared else { throw changedSpecs }
+        }
+        return try await PendingChange.refuse(
+            of: cluster.name,
+            in: repository,
+            besides: request.edit?.changes.subject,
+            isRevert: request.past != nil,
+            isUrgent: options.isUrgent
+        )
+    }
+
+    private var changedSpecs: CommandFailure {
+        CommandFailure(
+            "the specs of \(cluster.name) changed while they were being read",
+            remedy: "review the changes with \(commands.preview)"
+        )
+    }
+
     /// The one copy of the store's specs that is checked and published; `nil` if the request brings its own.
     private func validatedSpecs() async throws -> [String: StoredObject]? {
         guard request.past == nil, request.edit == nil else { return nil }
@@ -97,12 +124,7 @@ struct SourceCheck: UpdatePart {
         let again = try await Rehearsal(beside: repository).resolved(request.held.applied(to: specs), of: cluster.name)
         guard again.cluster == cluster.cluster, again.groups == cluster.groups, again.bastions == cluster.bastions,
             again.sshCredential == cluster.sshCredential
-        else {
-            throw CommandFailure(
-                "the specs of \(cluster.name) changed while they were being read",
-                remedy: "review the changes with kopslite update cluster \(cluster.name)"
-            )
-        }
+        else { throw changedSpecs }
         try await LossCheck(in: repository).refuseLostGroup(
             besides: repository.groups(of: cluster.name),
             of: cluster.name

@@ -159,7 +159,9 @@ package struct ClusterRecovery {
     /// Writes the store; until its last object, the cluster's spec, is there, it can be run again.
     package func apply(_ plan: Plan, progress: (String) -> Void) async throws {
         // The update that follows would sign them.
-        for key in plan.leftovers { try await base.remove(key, when: .always) }
+        for key in try await plan.leftovers + base.list(layout.pendingChanges()) {
+            try await base.remove(key, when: .always)
+        }
         for (key, bytes) in plan.entries.dropLast() { try await base.write(bytes, to: key, when: .always) }
         progress("write generation \(plan.generation) with its specs and keys")
         if let snapshot = plan.snapshot {

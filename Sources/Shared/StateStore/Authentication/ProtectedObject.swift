@@ -12,7 +12,7 @@ public enum ProtectedObject: Sendable, Equatable {
     case etcdRecord
     /// The ``MachineAddresses``.
     case addresses
-    /// The progress of a rolling update.
+    /// The progress of a rolling update, or what a command notes about its writes.
     case rollout
     /// A machine's report, which is written with its ``MachineKey``.
     case report(machine: String)
@@ -25,6 +25,7 @@ public enum ProtectedObject: Sendable, Equatable {
         case "spec", "applied": self = .spec
         case "pki" where key != (try? layout.trust()): self = .certificates
         case "rollout": self = .rollout
+        case "jobs" where ["pending", "races"].contains(key.parts[2]): self = .rollout
         case "status": self = .report(machine: key.parts[2])
         case "private" where key == (try? layout.addresses()): self = .addresses
         case "private" where key != (try? layout.keyring()): self = .secret

@@ -34,6 +34,8 @@ public struct GenerationManifest: Codable, Sendable, Equatable {
     package var skipsPreflight: Bool?
     /// The earliest generation that is known to have had agents of 0.5.0 or later; `nil` unless 0.6.0 or later has published it.
     package var supportedSince: Int?
+    /// `nil` unless 0.6.0 or later has published it.
+    package var sources: GenerationSources?
 
     /// How long a generation is valid, in seconds, unless its publisher chooses otherwise.
     public static let lifetime: TimeInterval = 180 * 86400
@@ -66,4 +68,16 @@ public struct FollowedGeneration: Codable, Sendable, Equatable {
         self.manifest = manifest
         self.trust = trust
     }
+}
+
+/// The versions of the specs and secrets that the publisher of a generation has read.
+package struct GenerationSources: Codable, Sendable, Equatable {
+    /// The generation that was current then; 0 for none.
+    package let base: Int
+    /// By the digest of each object's key, since workers read a manifest.
+    package var stamps: [String: Int] = [:]
+    /// Those among them that have passed its checks, and stay unpublished.
+    package var drafts: [String] = []
+
+    package init(base: Int) { self.base = base }
 }

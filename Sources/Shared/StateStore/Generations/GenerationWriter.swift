@@ -19,6 +19,7 @@ public struct GenerationWriter: Sendable {
     package var urgency: Urgency?
     package var skipsSettingsCheck = false
     package var supportedSince: Int?
+    package var sources: GenerationSources?
 
     /// Creates a publisher of a cluster's generations.
     ///
@@ -84,6 +85,7 @@ public struct GenerationWriter: Sendable {
             list.urgency = urgency
             list.skipsPreflight = skipsSettingsCheck ? true : nil
             list.supportedSince = supportedSince
+            list.sources = sources
             if keyring != nil {
                 list.expires = lifetime.map { (now + $0).formatted(.iso8601) }
                 list.isUnlimited = lifetime == nil ? true : nil
@@ -125,7 +127,7 @@ public struct GenerationWriter: Sendable {
 
     private func raced(_ place: PublicationBase) async throws -> GenerationError {
         // An unreadable head is reported by the next look at the store, not here.
-        let found = try? await reader.head()
+        let found = await forHint { try await reader.head() }
         return .raced(
             cluster: layout.clusterName,
             expected: place.version == nil ? "none" : "generation \(place.number)",

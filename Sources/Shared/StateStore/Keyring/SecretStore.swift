@@ -16,6 +16,7 @@ public struct SecretStore: Sendable {
         public let version: ObjectVersion
         /// The SHA-256 of the sealed object, as in ``SecretStore/digests(for:)``.
         public let digest: String
+        package let stamp: Int
 
         /// Never contains the secret.
         public var description: String { "secret of version \(version)" }
@@ -83,24 +84,26 @@ public struct SecretStore: Sendable {
         return Found(
             bytes: try sealed.open(at: place, with: key),
             version: object.version,
-            digest: object.bytes.sha256
+            digest: object.bytes.sha256,
+            stamp: object.stamp
         )
     }
 
     /// Writes a secret, sealed to a reader and to the operators.
     ///
     /// - Throws: ``StoreError/conflict(key:expected:found:)`` if the condition does not hold.
+    @discardableResult
     public func write(
         _ bytes: [UInt8],
         as name: String,
         for reader: SecretReader,
         keyring: Keyring,
         when condition: WriteCondition
-    ) async throws {
+    ) async throws -> ObjectVersion {
         let place = try layout.secret(name, for: reader)
         var keys = [try keyring.key(of: .admin)]
         if reader != .admin { keys += keyring.readers.filter { $0.reader == reader } }
-        try await store.write(
+        return try await store.write(
             encodeForStore(try SealedSecret(bytes, at: place, to: keys.map(\.recipient))),
             to: place,
             when: condition
