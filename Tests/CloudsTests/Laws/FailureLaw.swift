@@ -6,10 +6,12 @@ import Synchronization
 
 /// One way in which one request fails.
 struct RequestFault: Sendable {
-    /// Each of the first three strikes a part of what the one before it strikes.
+    /// Each of the first four strikes a part of what the one before it strikes.
     enum Kind: String, CaseIterable {
         case service = "service fails from then on"
         case object = "object fails from then on"
+        /// A short outage of the store that outlasts the repetitions of its client.
+        case twice = "object fails twice"
         case once = "fails once"
         case lost = "answer is lost"
         case page = "HTML from then on"
@@ -20,7 +22,8 @@ struct RequestFault: Sendable {
 
     static func all(at place: Occurrence) -> [Self] {
         let own: [Kind] = place.call.isWrite ? [.lost] : place.call.isHTTP ? [.page] : []
-        return ([.service, .object, .once] + own).map { Self(kind: $0, place: place) }
+        let outage: [Kind] = place.call.service == .store && !place.call.isWrite ? [.twice] : []
+        return ([.service, .object] + outage + [.once] + own).map { Self(kind: $0, place: place) }
     }
 }
 
@@ -42,6 +45,7 @@ final class FaultGate: Gate {
                 switch fault.kind {
                 case .service: true
                 case .object: call.subject == fault.place.call.subject
+                case .twice: call.subject == fault.place.call.subject && state.struck.count < 2
                 case .page: call == fault.place.call
                 case .once, .lost: false
                 }
@@ -119,7 +123,7 @@ struct FailureLaw: Sendable {
         for fault in faults {
             // The wider fault has struck nothing else, so this trial would be the same.
             if let last, last.place == fault.place, !last.struck.isEmpty {
-                if fault.kind == .once, last.struck.count == 1 { continue }
+                if [.twice, .once].contains(fault.kind), last.struck.count == 1 { continue }
                 if fault.kind == .object, last.struck.allSatisfy({ $0.subject == fault.place.call.subject }) {
                     continue
                 }
