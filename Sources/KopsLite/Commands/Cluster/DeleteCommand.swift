@@ -56,13 +56,33 @@ struct DeleteClusterCommand: ContextCommand {
     func run(in context: CommandContext) async throws {
         let name = try target.name(in: context)
         let repository = try target.repository(in: context)
-        let keys = try await repository.store.list(ClusterLayout(clusterName: name).root())
+        let lease = try ClusterLease(of: name, in: repository, context.world, note: context.console.note)
+        if yes, !external, !withoutKeyring, try await lease.removeIfLeftByDeletion() {
+            context.console.line("Only the lease of the deletion of \(name) was left.")
+            return try await tidyUp(after: name, in: repository, context)
+        }
+        try await refuse(name, in: repository)
+        guard yes, !external, !withoutKeyring else { return try await delete(name, in: repository, context) }
+        try await lease.hold(toDelete: true) {
+            // The job that this one has waited for may have changed any of that.
+            try await refuse(name, in: repository)
+            try await delete(name, in: repository, context)
+        }
+    }
+
+    private func refuse(_ name: String, in repository: ClusterRepository) async throws {
+        let isEmpty = try await repository.store.contents(of: ClusterLayout(clusterName: name)).isEmpty
         try await repository.refuseFolderOfKops(name)
-        if keys.isEmpty, !external { _ = try await repository.existing(name) }
-        let loss = DeletionLoss(of: name, in: repository)
-        try await loss.refuseProtected()
+        if isEmpty, !external { _ = try await repository.existing(name) }
+        try await DeletionLoss(of: name, in: repository).refuseProtected()
         if !withoutKeyring, !external { try await repository.requireKeyringToDelete(name) }
         if !external { try await repository.refuseDeletionDuringTakeover(of: name) }
+    }
+
+    /// Empties the store last, since only the store says what else there is to delete.
+    private func delete(_ name: String, in repository: ClusterRepository, _ context: CommandContext) async throws {
+        let keys = try await repository.store.contents(of: ClusterLayout(clusterName: name))
+        let loss = DeletionLoss(of: name, in: repository)
         var clouds: [any Cloud] = []
         if unregister {
             context.console.note(
@@ -98,7 +118,7 @@ struct DeleteClusterCommand: ContextCommand {
             }
         }
         // After the machines, which would write the records again.
-        if let warning = await zone?.clear() { context.console.note(warning) }
+        try await clear(zone, of: name, context)
         for line in remains + copies.found { context.console.line("Not deleted: \(line)") }
         for line in copies.doubts { context.console.line(line) }
         if let region, external, deleted.load(ordering: .relaxed) == 0 {
@@ -107,10 +127,10 @@ struct DeleteClusterCommand: ContextCommand {
             )
         }
         let hosts = try await repository.hosts(of: name)
-        if let keyring = try await repository.forget(name) { context.console.line(keyring) }
-        if let marker = await repository.releaseIfUnused() { context.console.line("Not deleted: \(marker)") }
-        CredentialCache(of: name, environment: context.world.environment)?.clear()
-        try await KubectlConfiguration(environment: context.world.environment)?.remove(name, clock: context.world.clock)
+        if let keyring = try await repository.forget(name, withoutKeyring: withoutKeyring) {
+            context.console.line(keyring)
+        }
+        try await tidyUp(after: name, in: repository, context)
         context.console.line("Deleted cluster: \"\(name)\"")
         for host in hosts { context.console.line(host.resetAdvice) }
         if let advice = TokenAdvice.revoking(of: name, store: repository.store.url),
@@ -120,13 +140,35 @@ struct DeleteClusterCommand: ContextCommand {
         }
     }
 
+    /// Without the keyring, the key of a name server cannot be opened.
+    private func clear(_ zone: ClusterZone?, of name: String, _ context: CommandContext) async throws {
+        do { try await retries.run(in: context) { try await zone?.clear() } } catch {
+            if withoutKeyring || external { return context.console.note("warning: \(error)") }
+            throw CommandFailure(
+                reasons: CommandFailure.lines(of: error),
+                details: [
+                    "the cloud's resources are gone; run the command again, or delete the records yourself and then"
+                        + " the rest: kopslite delete cluster \(name) --unregister"
+                ]
+            )
+        }
+    }
+
+    private func tidyUp(after name: String, in repository: ClusterRepository, _ context: CommandContext) async throws {
+        if let marker = await repository.releaseIfUnused() { context.console.line("Not deleted: \(marker)") }
+        CredentialCache(of: name, environment: context.world.environment)?.clear()
+        try await KubectlConfiguration(environment: context.world.environment)?.remove(name, clock: context.world.clock)
+    }
+
     /// The cloud in the cluster's spec, or every one that needs no region if the spec is gone.
     private func clouds(
         of name: String,
         in repository: ClusterRepository,
         _ context: CommandContext
     ) async throws -> [any Cloud] {
-        let (spec, known) = ((try? await repository.cluster(name))?.spec, KnownClouds.supported)
+        let (spec, known) = (
+            try await unlessDamaged { try await repository.cluster(name)?.spec }, KnownClouds.supported
+        )
         func hasRegions(_ cloud: String?) -> Bool { cloud.flatMap(known.named)?.hasRegions == true }
         func hasTickets(_ cloud: String?) -> Bool { cloud.flatMap(known.named)?.facts.launching.issuesTickets == true }
         if let region, let spec, known.named(spec.cloudProvider)?.region(of: spec) != region {
@@ -142,7 +184,7 @@ struct DeleteClusterCommand: ContextCommand {
             }
             return [try context.world.cloud(named: declared, for: repository)]
         }
-        let former = try? await repository.cloudName(of: name)
+        let former = try await CurrentConfiguration(of: name, in: repository)?.nodes.values.first?.cloud
         if let cloud = cloud ?? former, hasTickets(cloud) {
             return [try context.world.cloud(named: cloud, for: repository)]
         }
@@ -167,7 +209,8 @@ struct DeleteClusterCommand: ContextCommand {
             return [try context.world.cloud(named: cloud.name, at: place, for: repository)]
         }
         // Forgetting the cluster would leave its machines running, and costing money.
-        if hasRegions(former ?? cloud) {
+        let hasAccount = try await repository.store.read(ClusterLayout(clusterName: name).account()) != nil
+        if hasRegions(former ?? cloud) || hasAccount && !external {
             throw CommandFailure(
                 "the spec of \(name), which names its region, is lost",
                 remedy: "add --external --region REGION"
@@ -197,7 +240,7 @@ struct DeleteClusterCommand: ContextCommand {
             remains += inventory.remains
             if let location = inventory.location { context.console.line("\(location)\n") }
         }
-        rows += ((try? await zone?.addresses()) ?? [:]).sorted { $0.key < $1.key }.map {
+        rows += (await forHint { try await zone?.addresses() } ?? [:]).sorted { $0.key < $1.key }.map {
             ["dns-record", $0, $1.joined(separator: ",")]
         }
         if !rows.isEmpty { context.console.output(Table(["TYPE", "NAME", "ID"], rows: rows).text + "\n") }

@@ -174,29 +174,45 @@ package struct ClusterRepository: Sendable {
         throw Failure(rejecting: try StoreKey("\(name)/\(forged)"), in: store)
     }
 
-    /// Removes every object, the keyring and the cluster's own last, so that an interrupted deletion can be repeated.
+    /// Removes a cluster's objects and retires its keyring; the spec goes last, so that it can be repeated until then.
     ///
-    /// It leaves a second store that a link has put among them, and the objects that `isForeign` names. It returns where a shared keyring is kept from now on.
+    /// It leaves a second store that a link has put among them, and the objects that `isForeign` names.
+    /// It returns where a shared keyring is kept from now on; if `withoutKeyring`, that may also be why it stays.
     @discardableResult
-    package func forget(_ name: String, sparing isForeign: (StoreKey) -> Bool = { _ in false }) async throws -> String?
-    {
+    package func forget(
+        _ name: String,
+        withoutKeyring: Bool = false,
+        sparing isForeign: (StoreKey) -> Bool = { _ in false }
+    ) async throws -> String? {
         let layout = ClusterLayout(clusterName: name)
         let location = keyringPlace(of: name)
-        let last = try [layout.keyring(), layout.cluster()]
         // What this machine has seen stays as it is, since the store may be a copy of one that is still in use.
         let store = authenticated.base
-        // Without a head, running machines find nothing to follow instead of an incomplete generation.
-        let first = try layout.head()
-        try await store.remove(first, when: .always)
-        for key in try await store.list(layout.root()).filter({ !last.contains($0) }) + last
-        where !isForeign(key) && key.parts.firstRange(of: [SecondStore.folder, name]) == nil {
-            try await store.remove(key, when: .always)
+        func remove(_ keys: [StoreKey]) async throws {
+            for key in keys {
+                try await WriteFence.check()
+                try await store.remove(key, when: .always)
+            }
         }
+        let last = try [layout.keyring(), layout.cluster(), layout.lease()]
+        func removeRest() async throws {
+            try await remove(
+                store.list(layout.root()).filter {
+                    !last.contains($0) && !isForeign($0) && $0.parts.firstRange(of: [SecondStore.folder, name]) == nil
+                }
+            )
+        }
+        let retirement = try await KeyringRetirement(of: location, isOptional: withoutKeyring)
+        // Without a head, running machines find nothing to follow instead of an incomplete generation.
+        try await remove([layout.head()])
+        try await removeRest()
         try await changeSightings(of: name) { $0.deletedFrom = store.url }
-        try location.own?.retire()
-        // Whoever has never shared a keyring needs no access to the vault.
-        guard let shared = location.shared, let entry = try? await shared.read()?.entry else { return nil }
-        return await shared.retire(entry)
+        let keeping = try await retirement.run()
+        try await remove(last.dropLast())
+        // Commands that need no lease may have written until the spec was gone.
+        try await removeRest()
+        try await remove([layout.lease()])
+        return keeping
     }
 
     /// Removes the marker of a store that has no cluster left, so that its bucket can be deleted; returns why it could not.

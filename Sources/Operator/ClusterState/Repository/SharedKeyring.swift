@@ -21,6 +21,9 @@ package struct SharedKeyring {
     /// The place, for messages.
     package func place() async -> String { await forHint { try await vault.place() } ?? "the secret manager" }
 
+    /// What the vault has, even if it is no keyring.
+    func entry() async throws -> VaultEntry? { try await keyrings.entry(of: cluster) }
+
     /// The keyring; `nil` if the vault has none.
     package func read() async throws -> KeyringLocation.Found? {
         guard let entry = try await keyrings.entry(of: cluster), !entry.isEmpty else { return nil }
@@ -109,7 +112,12 @@ package struct SharedKeyring {
     }
 
     /// Makes way for a new cluster of the same name, and says where the keyring is kept for its backups.
-    func retire(_ entry: VaultEntry) async throws -> String {
+    func retire(_ entry: VaultEntry) async throws -> String? {
+        // An interrupted retirement has only that left to do.
+        guard !entry.isEmpty else {
+            try await remove(entry)
+            return nil
+        }
         let start = "The keyring, which opens copies of the cluster's backups,"
         guard let former = (vault as? any CloudVault)?.sibling("former-\(entry.bytes.sha256.prefix(8))") else {
             return "\(start) stays in \(await place())"

@@ -110,7 +110,7 @@ extension ClusterRepository {
             throw CommandFailure(
                 "\(store.url)/\(key) is damaged",
                 remedy: "restore it from an earlier version in the bucket"
-            )
+            ).asDamage
         }
         return (record, object.version)
     }
@@ -129,7 +129,9 @@ extension ClusterRepository {
 
     /// Throws if deleting a cluster would take with it what kops needs to have it back.
     package func refuseDeletionDuringTakeover(of name: String) async throws {
-        guard let record = try? await takeover(of: name)?.record, let takeover = record.takeover else { return }
+        guard let record = try await unlessDamaged({ try await takeover(of: name)?.record }),
+            let takeover = record.takeover
+        else { return }
         if record.step == .committing {
             throw CommandFailure(
                 "the commit of \(name) is not finished",

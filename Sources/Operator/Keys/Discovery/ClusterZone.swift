@@ -83,16 +83,26 @@ package struct ClusterZone: Sendable {
     /// The cluster's names with their addresses.
     package func addresses() async throws -> [String: [String]] { try await records().addresses() }
 
-    /// Deletes the cluster's records, and returns a warning if they remain.
-    package func clear() async -> String? {
+    /// Deletes the cluster's records, and looks whether they are gone.
+    package func clear() async throws {
         do {
-            try await records().converge(to: [:])
-            return nil
+            let records = try await records()
+            try await records.converge(to: [:])
+            if let name = try await records.addresses().keys.min() { throw CommandFailure("\(name) is still there") }
+        } catch let failure as Failure where failure.code == "dns-name-taken" {
+            // They are another cluster's.
         } catch {
             let reason = CommandFailure.reason(of: error)
-            return
-                "warning: the records of \(cluster) remain in the zone \(names.zone), where kopslite-names.\(cluster) lists them: \(reason)"
+            throw CommandFailure(
+                "the records of \(cluster) remain in the zone \(names.zone), where kopslite-names.\(cluster) lists them: \(reason)"
+            )
         }
+    }
+
+    /// The same for whoever has to go on; returns a warning if they remain.
+    package func warningOfClearing() async -> String? {
+        do { try await clear() } catch { return "warning: \(error)" }
+        return nil
     }
 
     private func zone() async throws -> any DNSZone {
