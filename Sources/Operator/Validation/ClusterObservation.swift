@@ -210,7 +210,7 @@ struct ClusterObservation: Sendable {
             nodes: nodes,
             pods: found,
             now: taken
-        ).warnings(&unchecked)
+        ).warnings()
         let record = try ClusterLayout(clusterName: cluster.name).etcdRegister(cluster.etcd.name, Slot.record.path)
         let written = repository.authenticated.witness.stamps[record].map {
             Date(timeIntervalSince1970: Double($0) / 1000)

@@ -24,13 +24,13 @@ struct UnservedObjects {
     let pods: [JSONValue]?
     let now: Date
 
-    func warnings(_ unchecked: inout UncheckedParts) async throws -> [ValidationReport.Problem] {
-        var warnings = try await unchecked.checking("the NetworkPolicies", policies) ?? []
-        warnings += try await unchecked.checking("the Services", loadBalancers) ?? []
-        warnings += try await unchecked.checking("the PersistentVolumeClaims", claims) ?? []
+    func warnings() async throws -> [ValidationReport.Problem] {
+        var warnings = try await UncheckedParts.warnings("the NetworkPolicies", of: cluster.name, policies)
+        warnings += try await UncheckedParts.warnings("the Services", of: cluster.name, loadBalancers)
+        warnings += try await UncheckedParts.warnings("the PersistentVolumeClaims", of: cluster.name, claims)
         guard let nodes else { return warnings }
         let volumes = LostVolumes(api: api, nodes: nodes, pods: pods ?? [])
-        return try await warnings + (unchecked.checking("the PersistentVolumes", volumes.warnings) ?? [])
+        return try await warnings + UncheckedParts.warnings("the PersistentVolumes", of: cluster.name, volumes.warnings)
     }
 
     private func provider(of capability: Capability) -> String? {

@@ -35,12 +35,9 @@ extension ValidationReport {
             let change = validation.progress?.change
             if let change, watch.isMoving(change, at: observation.taken) { start = elapsed() }
             report.tolerateUnreadyWorkers(maxUnreadyNodes, in: cluster)
-            var unchecked = UncheckedParts(of: cluster.name)
-            report.warnings +=
-                try await unchecked.checking("the rolling update") {
-                    try await rolloutWarnings(of: cluster.name, in: repository)
-                } ?? []
-            report.problems += unchecked.problems
+            report.warnings += try await UncheckedParts.warnings("the rolling update", of: cluster.name) {
+                try await rolloutWarnings(of: cluster.name, in: repository)
+            }
             report.warnings += LocalStore.warnings(of: cluster, in: repository.store.url)
             let left = limit - (elapsed() - start)
             successes = report.isValid ? successes + 1 : 0
@@ -56,12 +53,14 @@ extension ValidationReport {
                     Problem(kind: "Store", name: cluster.name, message: $0, needsOperator: true)
                 }
                 report.warnings += findings.warnings.map { Problem(kind: "Store", name: cluster.name, message: $0) }
-                var last = UncheckedParts(of: cluster.name)
-                try await last.checking("DNS and gossip") {
-                    let reports = observation.board.reports
-                    try await CarrierSurvey.check(cluster, reports: reports, in: repository, world, for: &report)
+                report.warnings += try await UncheckedParts.warnings("DNS and gossip", of: cluster.name) {
+                    try await CarrierSurvey.warnings(
+                        of: cluster,
+                        reports: observation.board.reports,
+                        in: repository,
+                        world
+                    )
                 }
-                report.problems += last.problems
                 return report
             }
             if change?.hasTurns == true, let line = change?.summary, line != summary {

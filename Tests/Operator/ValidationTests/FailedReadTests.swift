@@ -42,7 +42,11 @@ struct FailedReadTests {
         ]
         bench.kube = TestKube(nodes: [TestKube.readyNode(UpgradeScene.controlPlane), unready])
         let cluster = try await bench.repository.resolved(UpgradeScene.cluster)
-        let usual = try await report(of: bench, cluster).problems.map(\.message)
+        func findings() async throws -> [String] {
+            let found = try await report(of: bench, cluster)
+            return (found.problems + found.warnings).map(\.message)
+        }
+        let usual = try await findings()
         let finding = try #require(usual.first { $0.contains("\"nodes-1\" is not ready") })
         let fault = Fault()
         bench.kube.hooks.before = {
@@ -53,7 +57,7 @@ struct FailedReadTests {
         })
         for number in 1... {
             fault.arm(number)
-            let found = try await report(of: bench, cluster).problems.map(\.message)
+            let found = try await findings()
             guard let read = fault.struck else { break }
             // A read that is made again, or that nothing depends on, changes nothing.
             if found == usual, !read.hasPrefix("/api") { continue }

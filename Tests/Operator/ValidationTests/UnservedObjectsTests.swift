@@ -25,10 +25,7 @@ struct UnservedObjectsTests {
             pods: [],
             now: Date(timeIntervalSince1970: age)
         )
-        var unchecked = UncheckedParts(of: "c")
-        let warnings = try await objects.warnings(&unchecked)
-        #expect(unchecked.problems == [])
-        return Dictionary(warnings.map { ($0.kind, $0.message) }) { $1 }
+        return try await Dictionary(objects.warnings().map { ($0.kind, $0.message) }) { $1 }
     }
 
     @Test(arguments: [

@@ -18,6 +18,16 @@ package struct UncheckedParts: Sendable {
         return nil
     }
 
+    /// Runs a check that can only warn, so that its failure is a warning too: the verdict does not depend on it.
+    package static func warnings(
+        _ subject: String,
+        of cluster: String,
+        _ check: () async throws -> [ValidationReport.Problem]
+    ) async throws -> [ValidationReport.Problem] {
+        var unchecked = UncheckedParts(of: cluster)
+        return try await unchecked.checking(subject, check) ?? unchecked.problems
+    }
+
     /// Throws only a cancellation.
     package mutating func note(_ subject: String, _ error: any Error) throws {
         if error is CancellationError { throw error }

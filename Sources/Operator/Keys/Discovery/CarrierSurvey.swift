@@ -14,8 +14,6 @@ package struct CarrierSurvey {
         package let addresses: [String]
         /// Why it is stale or cannot be believed; `nil` if it agrees.
         package let problem: String?
-        /// Whether the carrier has not answered.
-        var isUnread = false
     }
 
     package private(set) var rows: [Row] = []
@@ -34,23 +32,18 @@ package struct CarrierSurvey {
         rows += try await Self.mirrors(of: cluster, reports: reports, in: repository, world)
     }
 
-    /// Adds a warning for each stale carrier besides the store, and a problem for one that cannot be read.
-    package static func check(
-        _ cluster: ResolvedCluster,
+    /// One line for each stale carrier besides the store.
+    package static func warnings(
+        of cluster: ResolvedCluster,
         reports: [AgentStatus],
         in repository: ClusterRepository,
-        _ world: any World,
-        for report: inout ValidationReport
-    ) async throws {
-        for row in try await mirrors(of: cluster, reports: reports, in: repository, world) {
-            guard let problem = row.problem else { continue }
+        _ world: any World
+    ) async throws -> [ValidationReport.Problem] {
+        try await mirrors(of: cluster, reports: reports, in: repository, world).compactMap { row in
             let says = row.addresses.isEmpty ? "" : " has \(row.addresses.joined(separator: ", ")), but"
-            let finding = ValidationReport.Problem(
-                kind: "Discovery",
-                name: row.name,
-                message: "\(row.carrier) for \(row.name)\(says) \(problem)"
-            )
-            if row.isUnread { report.problems.append(finding) } else { report.warnings.append(finding) }
+            return row.problem.map {
+                .init(kind: "Discovery", name: row.name, message: "\(row.carrier) for \(row.name)\(says) \($0)")
+            }
         }
     }
 
@@ -105,8 +98,7 @@ package struct CarrierSurvey {
                     carrier: "dns",
                     name: zone.names.zone,
                     addresses: [],
-                    problem: "cannot be read: \(CommandFailure.reason(of: error))",
-                    isUnread: true
+                    problem: "cannot be read: \(CommandFailure.reason(of: error))"
                 )
             ]
         }
