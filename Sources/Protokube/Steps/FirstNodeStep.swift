@@ -28,7 +28,7 @@ struct FirstNodeStep: Step {
             try await isFirst(inputs.boot.instance)
         else { return }
         // First, because kubelet asks the runtime for its network once as soon as it sees the CIDR, and then every 5 s.
-        let link = await LinkMTU.of(inputs.boot.address, on: pods.node)
+        let link = try await LinkMTU.of(inputs.boot.address, on: pods.node)
         try await CNIConfiguration.file(for: podCIDR, mtu: inputs.config.podMTU ?? link).converge(on: pods.node)
         do {
             let spec: JSONValue = ["podCIDR": .string("\(podCIDR)"), "podCIDRs": [.string("\(podCIDR)")]]

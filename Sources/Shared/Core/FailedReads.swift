@@ -10,7 +10,7 @@ extension DecodingError: PossibleDamage {
 }
 
 extension Failure: PossibleDamage {
-    package var isDamage: Bool { code == "object-forged" }
+    package var isDamage: Bool { ["object-forged", "keyring-foreign"].contains(code) }
 }
 
 /// The value of a read; `nil` if it is absent or damaged. What cannot be reached remains an error.
@@ -28,3 +28,6 @@ package func forHint<Value>(
 ) async -> Value? {
     do { return try await read() } catch { return nil }
 }
+
+/// The same for a read that does not suspend.
+package func forHint<Value>(_ read: () throws -> Value?) -> Value? { try? read() }

@@ -105,6 +105,7 @@ actor RunningMachine: CommandRunner, HTTPClient {
         let renewal = api == .withFormerLease ? (starts["kubelet.service"]?.time ?? 0) - 2 : seconds
         let time = JSONValue.string((Fixture.now + Double(renewal)).formatted(.iso8601))
         let object: JSONValue = [
+            "metadata": [:],
             "spec": ["leaseDurationSeconds": 400, "renewTime": time],
             "status": ["conditions": [["type": "Ready", "status": "True", "lastHeartbeatTime": time]]],
         ]

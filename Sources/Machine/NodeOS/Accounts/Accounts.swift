@@ -272,7 +272,7 @@ extension Accounts {
     private func fileWithCarriageReturns(in errors: String) -> FilePath? {
         let paths: [FilePath] = ["/etc/passwd", "/etc/group", "/etc/shadow", "/etc/gshadow"]
         return paths.first { path in
-            guard errors.contains(path.string), let bytes = try? files.read(path) else { return false }
+            guard errors.contains(path.string), let bytes = forHint({ try files.read(path) }) else { return false }
             return LineFile(bytes).lines.contains { $0.hasSuffix("\r") }
         }
     }

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import HostFiles
 import SystemPackage
 
@@ -13,9 +14,9 @@ struct UserProcesses: Sendable, CustomStringConvertible {
     /// Finds them in `/proc`, leaving out processes that end meanwhile.
     init(of uid: UInt32) {
         let files = FileTree(root: "/")
-        let all = ((try? files.list("/proc")) ?? []).compactMap { name in name.text.flatMap { Int32($0) } }
+        let all = (forHint { try files.list("/proc") } ?? []).compactMap { name in name.text.flatMap { Int32($0) } }
         pids = all.sorted().filter { pid in
-            guard let status = try? files.read(FilePath("/proc/\(pid)/status")) else { return false }
+            guard let status = forHint({ try files.read(FilePath("/proc/\(pid)/status")) }) else { return false }
             // The real, effective, saved and file system uid.
             let numbers = LineFile(status).lines.first { $0.hasPrefix("Uid:") }?.split(separator: "\t") ?? []
             return numbers.contains { $0.number == uid }

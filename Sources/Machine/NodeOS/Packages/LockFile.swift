@@ -16,7 +16,7 @@ struct LockFile: Sendable {
 
         init(pid: Int32) {
             self.pid = pid
-            let bytes = (try? FileTree(root: "/").read(FilePath("/proc/\(pid)/cmdline"))) ?? []
+            let bytes = forHint { try FileTree(root: "/").read(FilePath("/proc/\(pid)/cmdline")) } ?? []
             let words = String(decoding: bytes.map { $0 == 0 ? 32 : $0 }, as: UTF8.self).split(separator: " ")
             command = String(words.joined(separator: " ").prefix(80))
         }
