@@ -94,14 +94,27 @@ struct CommandContext: Sendable {
         return (["kopslite"] + words).joined(separator: " ")
     }
 
-    /// Shows the plan of an update, or applies it if it is confirmed.
+    /// Runs what plans a change; if it is confirmed, with the cluster's lease, and anew whenever another job comes between.
+    func planning<Value>(
+        for name: String,
+        in repository: ClusterRepository,
+        isConfirmed: Bool = true,
+        isUrgent: Bool = false,
+        _ attempt: (ClusterLease?) async throws -> Value
+    ) async throws -> Value {
+        guard isConfirmed else { return try await attempt(nil) }
+        let lease = try ClusterLease(of: name, in: repository, world, note: console.note)
+        return try await lease.replanning(isUrgent: isUrgent) { try await attempt(lease) }
+    }
+
+    /// Applies an update under a lease; without one, it only shows the plan.
     @discardableResult
-    func update(_ request: UpdateRequest, isConfirmed: Bool) async throws -> UpdatePlan {
-        let request = request.with { $0.isPreview = !isConfirmed }
+    func update(_ request: UpdateRequest, under lease: ClusterLease?) async throws -> UpdatePlan {
+        let request = request.with { $0.isPreview = lease == nil }
         let planner = try UpdatePlanner(request, in: world)
         let plan = try await reviewed(request, changes: \.self, planning: planner.plan)
-        await shareKeyringIfDue(of: request.cluster.name, in: request.repository, isConfirmed: isConfirmed)
-        try await UpdateReport(plan: plan, printer: plans).run(isConfirmed: isConfirmed)
+        await shareKeyringIfDue(of: request.cluster.name, in: request.repository, isConfirmed: lease != nil)
+        try await UpdateReport(plan: plan, printer: plans).run(under: lease)
         return plan
     }
 }

@@ -45,13 +45,13 @@ struct UpdateReport {
         console.note("The store is accepted as it is: validate no longer warns of what it has lost until now.")
     }
 
-    /// Shows the changes, or applies them if confirmed.
-    func run(isConfirmed: Bool) async throws {
+    /// Applies the changes under a lease; without one, it only shows them.
+    func run(under lease: ClusterLease?) async throws {
         for line in try await UpdateWarnings(about: plan).all() { console.note("warning: \(line)") }
         // Scripts compare the output of an empty plan as a whole.
         if let location = plan.location { plan.isEmpty ? console.note("\(location)") : console.line("\(location)\n") }
         guard !plan.isEmpty else {
-            if isConfirmed {
+            if lease != nil {
                 try await UpdateApplier(of: plan) { console.note($0) }.confirm()
                 printAcceptance()
             }
@@ -61,7 +61,7 @@ struct UpdateReport {
             for row in progress.outdated { console.note("warning: \(row.machine) \(progress.explanation(of: row))") }
             return
         }
-        guard isConfirmed else {
+        guard let lease else {
             for line in plan.acceptedDigests { console.note("warning: \(line)") }
             try await show()
             // A recovery names its own options.
@@ -69,12 +69,16 @@ struct UpdateReport {
             return
         }
         if console.isTerminal { try await showBeforeApplying() }
-        let head = try await UpdateApplier(of: plan) { console.line($0) }.apply()
+        let outcome = try await UpdateApplier(of: plan) { console.line($0) }.apply(under: lease)
         printAcceptance()
         let name = cluster.name
         console.line()
-        let progress = try await FollowProgress(of: cluster, head: head, in: plan.request.repository)
+        let progress = try await FollowProgress(of: cluster, head: outcome.generation, in: plan.request.repository)
         for line in progress.outlook { console.line(line) }
+        guard !outcome.hasOnlyPublished else {
+            console.line("Cluster changes have only been published, because another job holds the lease.")
+            return console.note("warning: the cloud is unchanged; afterwards run kopslite update cluster \(name) --yes")
+        }
         guard plan.removal.spared.isEmpty else {
             return console.line("Cluster changes have been published, but the cloud was left as it is.")
         }

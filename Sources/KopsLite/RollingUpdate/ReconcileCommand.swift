@@ -51,26 +51,22 @@ struct ReconcileClusterCommand: ContextCommand {
         digests.apply(to: &update)
         var options = rollout.options
         options.isCloudOnly = cloudonly
-        let cluster = try await ClusterResolver(in: repository).resolvedToUpdate(name)
-        let request = try await context.withFoundSettings(
-            UpdateRequest(repository: repository, cluster: cluster, options: update)
-        )
-        let reconciliation = try await context.reviewed(request, changes: \Reconciliation.changes) {
-            try await Reconciliation(request, options: options, in: context.world)
-        }
-        await context.shareKeyringIfDue(of: name, in: repository, isConfirmed: yes)
         let console = context.console
-        console.line(context.plans.text(of: reconciliation.changes))
-        // Even without changes, --yes promises a valid cluster.
-        guard yes || !reconciliation.isEmpty else { return }
-        if !reconciliation.rollout.isEmpty { console.line("\n" + reconciliation.rollout.text) }
-        console.line()
-        context.plans.summarize(reconciliation.changes, reconciliation.rollout, of: request.cluster)
-        guard yes else {
-            console.line("Must specify --yes to apply changes")
-            return console.line(PlanOption.advice(for: reconciliation.changes, arguments: context.arguments))
+        let reconciliation = try await context.planning(for: name, in: repository, isConfirmed: yes) { lease in
+            let cluster = try await ClusterResolver(in: repository).resolvedToUpdate(name)
+            let request = try await context.withFoundSettings(
+                UpdateRequest(repository: repository, cluster: cluster, options: update)
+            )
+            let reconciliation = try await context.reviewed(request, changes: \Reconciliation.changes) {
+                try await Reconciliation(request, options: options, in: context.world)
+            }
+            await context.shareKeyringIfDue(of: name, in: repository, isConfirmed: yes)
+            show(reconciliation, context)
+            if let lease { try await reconciliation.update(under: lease) { console.line($0) } }
+            return reconciliation
         }
-        let outcome = try await reconciliation.apply(observer: rollout.observer(of: name, in: context)) {
+        guard yes else { return }
+        let outcome = try await reconciliation.roll(observer: rollout.observer(of: name, in: context)) {
             console.line($0)
         }
         console.line(
@@ -78,5 +74,18 @@ struct ReconcileClusterCommand: ContextCommand {
                 ? "Your cluster \(name) is up to date\(cloudonly ? "" : " and ready")"
                 : outcome.text(for: name, options: reconciliation.options)
         )
+    }
+
+    private func show(_ reconciliation: Reconciliation, _ context: CommandContext) {
+        let (console, changes) = (context.console, reconciliation.changes)
+        console.line(context.plans.text(of: changes))
+        // Even without changes, --yes promises a valid cluster.
+        guard yes || !reconciliation.isEmpty else { return }
+        if !reconciliation.rollout.isEmpty { console.line("\n" + reconciliation.rollout.text) }
+        console.line()
+        context.plans.summarize(changes, reconciliation.rollout, of: changes.request.cluster)
+        guard !yes else { return }
+        console.line("Must specify --yes to apply changes")
+        console.line(PlanOption.advice(for: changes, arguments: context.arguments))
     }
 }

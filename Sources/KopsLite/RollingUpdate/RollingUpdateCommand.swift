@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
 import ClusterAPI
+import ClusterState
 import Machines
 import Rollout
 
@@ -91,6 +92,10 @@ struct RollingUpdateClusterCommand: ContextCommand {
             )
         }
         for line in plan.warnings { console.note("warning: \(line)") }
+        if let reason = plan.unseenNodes {
+            guard !plan.isEmpty else { throw CommandFailure(reason, remedy: "try again, or do without: --cloudonly") }
+            console.note("warning: \(reason)")
+        }
         guard !plan.isEmpty else { return console.line("No rolling-update required.") }
         console.line(plan.text)
         console.line()

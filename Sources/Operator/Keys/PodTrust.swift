@@ -21,9 +21,9 @@ struct PodTrust {
     /// Asks the API server about a CA certificate, PEM.
     init(in authority: String, by api: any KubernetesAPI) async throws {
         let selector = "fieldSelector=metadata.name=kube-root-ca.crt"
-        let maps = try await api.get("/api/v1/configmaps?\(selector)")["items"]?.array ?? []
-        let namespaces = try await api.get("/api/v1/namespaces")["items"]?.array ?? []
-        let pods = try await api.get("/api/v1/pods")["items"]?.array ?? []
+        let maps = try await api.items(at: "/api/v1/configmaps?\(selector)")
+        let namespaces = try await api.items(at: "/api/v1/namespaces")
+        let pods = try await api.items(at: "/api/v1/pods")
         let wanted = authority.trimmingCharacters(in: .whitespacesAndNewlines)
         var told: [String: Date] = [:]
         for map in maps where map["data"]?["ca.crt"]?.string?.contains(wanted) == true {

@@ -28,7 +28,7 @@ struct TokenUse {
     /// - Throws: Errors of the API server's client.
     init(of pair: Keyset.Pair, signingNoMoreSince successor: Date?, by api: any KubernetesAPI, now: Date) async throws {
         let selector = "fieldSelector=type=kubernetes.io/service-account-token"
-        let secrets = try await api.get("/api/v1/secrets?\(selector)")["items"]?.array ?? []
+        let secrets = try await api.items(at: "/api/v1/secrets?\(selector)")
         let key = pair.tokenKeyID
         renewals = secrets.filter { secret in
             guard let token = secret["data"]?["token"]?.string else { return false }
@@ -44,7 +44,7 @@ struct TokenUse {
             restarts = []
             return
         }
-        let pods = try await api.get("/api/v1/pods")["items"]?.array ?? []
+        let pods = try await api.items(at: "/api/v1/pods")
         // Each API server signs with the new keypair only after its restart, and they restart one after the other.
         let servers = pods.filter { $0["metadata"]?["labels"]?["component"]?.string == "kube-apiserver" }
         let change = ([successor ?? .distantFuture] + servers.compactMap(KubeTime.start(of:))).max() ?? .distantFuture

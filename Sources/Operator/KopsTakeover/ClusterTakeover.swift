@@ -143,7 +143,7 @@ package struct ClusterTakeover {
     private func hasOnlyLeftovers() async throws -> Bool {
         guard record == nil else { return false }
         let layout = ClusterLayout(clusterName: name)
-        let keys = try await Set(repository.authenticated.base.list(layout.root()))
+        let keys = try await Set(repository.authenticated.base.contents(of: layout))
         return try !keys.isEmpty && keys.isSubset(of: [layout.keyring(), layout.rollout()])
     }
 

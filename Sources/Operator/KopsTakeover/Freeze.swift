@@ -133,7 +133,7 @@ final class Freeze {
     }
 
     static func deletePods(in api: any KubernetesAPI) async throws {
-        for pod in try await api.get("\(Self.pods)?labelSelector=app%3Dkopslite-freeze")["items"]?.array ?? [] {
+        for pod in try await api.items(at: "\(Self.pods)?labelSelector=app%3Dkopslite-freeze") {
             try await api.delete("\(Self.pods)/\(pod.objectName)")
         }
     }

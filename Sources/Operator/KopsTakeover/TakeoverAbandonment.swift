@@ -66,7 +66,7 @@ struct TakeoverAbandonment {
         // Before dns-controller runs again, whose records this would remove too.
         let zone =
             record.step >= .terminated
-            ? try await ClusterZone(of: site.name, in: journal.repository, journal.world)?.clear() : nil
+            ? try await ClusterZone(of: site.name, in: journal.repository, journal.world)?.warningOfClearing() : nil
         // Resolvers remember a missing name for long. The tidying repeats this, and reports a refusal.
         if record.step >= .terminated { try? await site.cloud.restoreRecords(of: site.name, to: hold.before) }
         journal.progress("waiting for kops' API")

@@ -58,7 +58,9 @@ struct TakeoverCommit {
             try await folder.store.remove(folder["config"].key, when: .always)
         }
         try await journal.renewing {
-            _ = try await UpdateApplier(of: Self.plan(of: name, in: repository, world), progress: progress).apply()
+            _ = try await UpdateApplier.run(for: name, in: repository, world, progress: progress) {
+                try await Self.plan(of: name, in: repository, world)
+            }
         }
         progress("deleting kops' controllers")
         try await journal.wait("kops' controllers could not be deleted", within: .seconds(300)) {

@@ -116,7 +116,7 @@ final class TakeoverJournal {
     }
 
     /// Whether the API is seen to serve the cluster's data.
-    func hasAPI() async -> Bool { (try? await api().clusterIdentity()) == record.identity }
+    func hasAPI() async -> Bool { await forHint { try await api().clusterIdentity() } == record.identity }
 
     /// Runs a check of the API, for which one that does not answer is a reason to wait.
     func asking(_ check: (any KubernetesAPI) async throws -> String?) async throws -> String? {

@@ -88,7 +88,7 @@ extension KubernetesAPI {
     }
 
     func nodesByName() async throws -> [String: JSONValue] {
-        Dictionary((try await get("/api/v1/nodes")["items"]?.array ?? []).map { ($0.objectName, $0) }) { first, _ in
+        Dictionary(try await items(at: "/api/v1/nodes").map { ($0.objectName, $0) }) { first, _ in
             first
         }
     }

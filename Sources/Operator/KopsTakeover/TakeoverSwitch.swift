@@ -139,10 +139,12 @@ struct TakeoverSwitch {
     /// Publishes the generation, and gives the cloud all that our machines need.
     private func update() async throws {
         try await journal.renewing { [site, repository = journal.repository, report = journal.progress] in
-            let request = UpdateRequest(repository: repository, cluster: try await repository.resolved(site.name))
-            let plan = try await UpdatePlanner(request.with { $0.isOfTakeover = true }, in: site.world).plan()
-            try plan.refuseRemovalOfMachines()
-            try await UpdateApplier(of: plan, progress: report).apply()
+            _ = try await UpdateApplier.run(for: site.name, in: repository, site.world, progress: report) {
+                let request = UpdateRequest(repository: repository, cluster: try await repository.resolved(site.name))
+                let plan = try await UpdatePlanner(request.with { $0.isOfTakeover = true }, in: site.world).plan()
+                try plan.refuseRemovalOfMachines()
+                return plan
+            }
         }
     }
 

@@ -39,7 +39,7 @@ struct TakeoverVerification {
         try await journal.wait("kops' workers did not find the new control planes", within: .seconds(600)) {
             let existing = Set(try await site.cloud.machines(of: site.name).map(\.name))
             return try await journal.asking { api in
-                let leases = try await api.get(Self.leases)["items"]?.array ?? []
+                let leases = try await api.items(at: Self.leases)
                 let renewals = Dictionary(leases.map { ($0.objectName, $0["spec"]?["renewTime"] ?? .null) }) {
                     first,
                     _ in first

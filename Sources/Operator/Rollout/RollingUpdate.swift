@@ -50,12 +50,18 @@ package struct RollingUpdate: Sendable {
             in: repository
         )
         try await planner.findWarmed(in: published.cloud)
-        if !options.isCloudOnly {
-            do { planner.nodes = try await NodeDrain(api: world.kubeAPI(of: cluster, in: repository)).nodes() } catch
-                where !options.reboots
-            {}
+        var silence: String?
+        do {
+            if !options.isCloudOnly {
+                planner.nodes = try await NodeDrain(api: world.kubeAPI(of: cluster, in: repository)).nodes()
+            }
+        } catch let failure as Failure where failure.code == "no-api-endpoint" && !options.reboots {
+            // There has never been an API server, so there is no Node.
+        } catch let error where !options.reboots {
+            silence = "the Nodes cannot be read, and may ask for an update: \(CommandFailure.reason(of: error))"
         }
         var plan = try planner.plan()
+        plan.unseenNodes = silence
         try await plan.submit(to: deletionGuard(for: plan.doomed, among: launched))
         return plan
     }
@@ -205,14 +211,14 @@ package struct RollingUpdate: Sendable {
 extension RollingUpdate {
     /// Why the cloud cannot launch the machines of some groups, by group; empty if it does not say.
     package func launchFailures() async -> [String: String] {
-        (try? await published.groups().launchFailures) ?? [:]
+        await forHint { try await published.groups().launchFailures } ?? [:]
     }
 
     /// Throws if machines are missing because they are looked for in another account.
     package func refuseOtherAccount() async throws {
         guard let cloud = published.cloud as? any SharedAccount else { return }
         try await AccountPin(in: repository).refuseOtherAccount(of: cluster.name) {
-            try? await cloud.account(for: cluster.name)
+            try await cloud.account(for: cluster.name)
         }
     }
 }

@@ -29,12 +29,9 @@ extension Rollout {
         let leave = RolloutStep.action { [self] in
             // A machine that has come for another reason would be ready too early.
             if successors.open == 0 { successors.known.formUnion(try await watch.machines().map(\.name)) }
-            try await lease.change { _ in }
-            observer.progress("\(surging ? "detaching" : "deleting") \(name)")
-            if surging {
-                try await published.withdraw(.detach(name))
-            } else {
-                try await published.delete([name])
+            try await changingCloud {
+                observer.progress("\(surging ? "detaching" : "deleting") \(name)")
+                if surging { try await published.withdraw(.detach(name)) } else { try await published.delete([name]) }
             }
             successors.left.insert(name)
             successors.open += 1
@@ -47,9 +44,8 @@ extension Rollout {
     /// Comes before any machine leaves the group, which would take its successor from the warm pool.
     func discardWarmed(of group: RolloutPlan.Group) async throws {
         guard !group.outdatedWarmed.isEmpty else { return }
-        try await lease.change { _ in }
         observer.progress("deleting \(group.outdatedWarmed.joined(separator: ", ")) from the warm pool")
-        try await published.withdraw(.discard(group.outdatedWarmed))
+        try await changingCloud { try await published.withdraw(.discard(group.outdatedWarmed)) }
     }
 
     /// Waits until a group has all its machines, and those that the plan has not seen, or has seen on trial, serve.

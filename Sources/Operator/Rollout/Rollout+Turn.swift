@@ -141,15 +141,17 @@ extension Rollout {
     /// Deletes and launches the machines that are recorded as drained for that.
     func finishReplacing() async throws {
         let old = lease.record.machines(at: .deleting)
-        if !old.isEmpty {
-            observer.progress("deleting \(old.joined(separator: ", "))")
-            try await published.delete(old)
-            try await lease.change { for machine in old { $0.turns[machine]?.step = .launching } }
-        }
-        let new = lease.record.machines(at: .launching)
+        let new = (old + lease.record.machines(at: .launching)).sorted()
         guard !new.isEmpty else { return }
-        observer.progress("launching \(new.joined(separator: ", "))")
-        try await published.launch(new)
+        try await changingCloud {
+            if !old.isEmpty {
+                observer.progress("deleting \(old.joined(separator: ", "))")
+                try await published.delete(old)
+                try await lease.change { for machine in old { $0.turns[machine]?.step = .launching } }
+            }
+            observer.progress("launching \(new.joined(separator: ", "))")
+            try await published.launch(new)
+        }
         try await lease.change { for machine in new { $0.turns[machine]?.step = .started } }
     }
 

@@ -36,7 +36,9 @@ package final class Rollout {
         // An unattended reboot may have saved this one the trouble.
         let mayBeOutdated = update.cluster.maintenance?.reboots != nil
         if mayBeOutdated { try await watch.complete(watch.untilNoUnattendedReboot()) }
-        if mayBeOutdated && update.options.reboots || lease.isResumed || shown.unfinished != nil {
+        if mayBeOutdated && update.options.reboots || lease.isResumed || shown.unfinished != nil
+            || shown.unseenNodes != nil
+        {
             try await recover()
             plan = try await update.plan()
             try await update.requireSuccessors(in: plan)
@@ -183,13 +185,24 @@ package final class Rollout {
         return lease.record.request == nil
     }
 
+    /// Makes a change of the cloud under the cluster's lease, unless another job has published meanwhile.
+    func changingCloud(_ change: () async throws -> Void) async throws {
+        try await ClusterLease(of: update.cluster.name, in: update.repository, update.world, note: observer.progress)
+            .hold {
+                // The wait may have outlasted the lease of the rolling update.
+                try await lease.change { _ in }
+                try await watch.refuseOtherGeneration()
+                try await change()
+            }
+    }
+
     /// Launches machines that do not exist yet, and waits until they serve.
     func launch(_ machines: [String], prompting: Bool = false) -> RolloutStep {
         .sequence([
             .action { [self] in
                 try await watch.refuseFailures()
                 observer.progress("launching \(machines.joined(separator: ", "))")
-                try await published.launch(machines)
+                try await changingCloud { try await published.launch(machines) }
             },
             watch.untilReady(machines, prompting: prompting), .action { [self] in isProven = true },
         ])
@@ -211,7 +224,7 @@ package final class Rollout {
         guard !machines.isEmpty else { return }
         try await lease.change { $0.leaving = machines }
         observer.progress("deleting \(machines.joined(separator: ", "))")
-        try await published.delete(machines)
+        try await changingCloud { try await published.delete(machines) }
         successors.left.formUnion(machines)
         try await dismiss(machines)
     }

@@ -11,15 +11,12 @@ package final class RolloutLease {
     /// How long a holder may be silent, in seconds.
     static let duration: TimeInterval = 30
 
-    private(set) var record: RolloutRecord
     /// Whether there was an unfinished record.
     let isResumed: Bool
-    private var condition: WriteCondition
-    private let id = UUID().uuidString
-    private let isTakeover: Bool
+    private var lease: Lease<RolloutRecord>
     private let cluster: String
-    private let repository: ClusterRepository
-    private let world: any World
+
+    var record: RolloutRecord { lease.record }
 
     /// Takes over the record, or starts one.
     ///
@@ -31,17 +28,14 @@ package final class RolloutLease {
         isTakeover: Bool = false,
         note: (String) -> Void
     ) async throws {
-        self.isTakeover = isTakeover
         self.cluster = cluster
-        self.repository = repository
-        self.world = world
         let found = try await Self.vacant(cluster, in: repository, world, note: note)
         let unfinished = found.flatMap { $0.record.isFinished == true ? nil : $0.record }
         isResumed = unfinished != nil
-        record = unfinished ?? RolloutRecord()
-        condition = found.map { .version($0.version) } ?? .absent
-        (record.request, record.interruption) = (nil, nil)
-        try await change { _ in }
+        lease = try Lease(of: cluster, in: repository, world)
+        if isTakeover { lease.holder.isTakeover = true }
+        lease.begin(with: unfinished ?? RolloutRecord(), over: found?.version)
+        try await change { ($0.request, $0.interruption) = (nil, nil) }
     }
 
     /// The record, once its last holder has been silent for long enough.
@@ -53,60 +47,42 @@ package final class RolloutLease {
         in repository: ClusterRepository,
         _ world: any World,
         note: (String) -> Void
-    ) async throws -> (record: RolloutRecord, version: ObjectVersion)? {
-        let first = try await repository.lastRollout(of: cluster)
-        guard let holder = first?.record.holder else { return first }
-        let seconds = Int(min(duration, duration - world.now.timeIntervalSince(holder.renewed)).rounded(.up))
+    ) async throws -> Lease<RolloutRecord>.Found? {
+        let lease = try Lease(of: cluster, in: repository, world)
+        guard let first = try await lease.read() else { return nil }
+        guard let holder = first.record.holder else { return first }
+        let seconds = lease.patience(with: holder, within: 0...duration)
         if seconds > 0 {
             let work = holder.isTakeover == true ? "a takeover" : "a rolling update"
             note("\(holder.author) has started \(work); waiting up to \(seconds) s to see if it still runs")
         }
-        for _ in 0..<max(0, seconds) {
-            try await world.clock.sleep(for: .seconds(1))
-            let found = try await repository.lastRollout(of: cluster)
-            guard let other = found?.record.holder else { return found }
-            if found?.version != first?.version { throw busy(cluster, other) }
-        }
-        return first
+        let found = try await lease.watch(first, for: seconds)
+        if let other = found?.record.holder, found?.version != first.version { throw busy(cluster, other) }
+        return found
     }
 
     /// Changes the record and renews the lease.
     ///
     /// - Throws: ``CommandFailure`` if somebody else has taken over.
-    package func change(_ edit: (inout RolloutRecord) -> Void) async throws {
-        try await write {
-            $0.holder = .init(author: world.author, id: id, renewed: world.now, isTakeover: isTakeover ? true : nil)
-            edit(&$0)
-        }
-    }
+    package func change(_ edit: (inout RolloutRecord) -> Void) async throws { try await write(holding: true, edit) }
 
     /// Leaves the record to whoever resumes the update.
     func release(because reason: String) async throws {
-        try await write { ($0.holder, $0.request, $0.interruption) = (nil, nil, reason) }
+        try await write(holding: false) { ($0.request, $0.interruption) = (nil, reason) }
     }
 
     /// Clears the record of a finished update.
-    package func finish() async throws { try await write { $0 = RolloutRecord(isFinished: true) } }
+    package func finish() async throws { try await write(holding: false) { $0 = RolloutRecord(isFinished: true) } }
 
-    private func write(_ edit: (inout RolloutRecord) -> Void) async throws {
-        let key = try ClusterLayout(clusterName: cluster).rollout()
-        for triesLeft in (0..<8).reversed() {
-            var next = record
-            edit(&next)
-            do {
-                condition = .version(try await repository.store.write(encodeForStore(next), to: key, when: condition))
-                record = next
-                return
-            } catch StoreError.conflict where triesLeft > 0 {
-                // Other operators only add requests.
-                let found = try await repository.rollout(of: cluster)
-                guard let found, found.record.holder?.id == id else { throw Self.busy(cluster, found?.record.holder) }
-                (record, condition) = (found.record, .version(found.version))
-            }
+    private func write(holding: Bool, _ edit: (inout RolloutRecord) -> Void) async throws {
+        var next = lease
+        do { try await next.write(holding: holding, edit) } catch let lost as Lease<RolloutRecord>.Lost {
+            throw Self.busy(cluster, lost.holder)
         }
+        lease = next
     }
 
-    private static func busy(_ cluster: String, _ holder: RolloutRecord.Holder?) -> CommandFailure {
+    private static func busy(_ cluster: String, _ holder: LeaseHolder?) -> CommandFailure {
         guard let holder else {
             return CommandFailure(
                 "somebody else has taken over the rolling update of \(cluster)",
@@ -123,6 +99,15 @@ package final class RolloutLease {
             "\(holder.author) is running a rolling update of \(cluster)",
             remedy: "wait for it, or stop it: kopslite rolling-update cluster \(cluster) --pause"
         )
+    }
+}
+
+extension Lease<RolloutRecord> {
+    fileprivate init(of cluster: String, in repository: ClusterRepository, _ world: any World) throws {
+        let key = try ClusterLayout(clusterName: cluster).rollout()
+        self.init(of: RolloutRecord(), at: key, in: repository.store, world) {
+            try await repository.lastRollout(of: cluster)
+        }
     }
 }
 

@@ -96,6 +96,8 @@ package struct RolloutPlan: Sendable {
     package private(set) var deletionGuard: DeletionGuard?
     package private(set) var deletionWarnings: [String] = []
     package internal(set) var warnings: [String] = []
+    /// Why it was made without the Nodes, although it was to look at them.
+    package internal(set) var unseenNodes: String?
 
     /// The machines whose disks are lost.
     package var doomed: [String] {

@@ -162,7 +162,7 @@ final class RolloutWatch {
     func builtInWorkloads() async throws -> Set<SystemWorkloads.Name> {
         if let builtIn { return builtIn }
         let current = try await update.repository.generations(of: cluster.name).current()
-        let names = await SystemWorkloads.builtIn(of: current)
+        let names = try await SystemWorkloads.builtIn(of: current)
         builtIn = names
         return names
     }
@@ -175,13 +175,17 @@ final class RolloutWatch {
 
     /// Throws if any machine has failed with the generation, or if it is no longer the current one.
     func refuseFailures() async throws {
+        try await refuseOtherGeneration()
+        let existing = Set(try await machines().map(\.name))
+        let board = try await StatusBoard.read(of: cluster.name, in: update.repository.store)
+        for report in board.reports where existing.contains(report.instance) { try refuseFailure(in: report) }
+    }
+
+    func refuseOtherGeneration() async throws {
         let head = try await update.repository.generations(of: cluster.name).head()?.head.generation
         guard head == generation else {
             throw CommandFailure("generation \(generation) of \(cluster.name) was replaced during its rolling update")
         }
-        let existing = Set(try await machines().map(\.name))
-        let board = try await StatusBoard.read(of: cluster.name, in: update.repository.store)
-        for report in board.reports where existing.contains(report.instance) { try refuseFailure(in: report) }
     }
 
     func refuseFailure(in report: AgentStatus) throws {

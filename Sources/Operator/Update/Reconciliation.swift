@@ -48,23 +48,29 @@ package struct Reconciliation {
     /// Whether the cluster and its machines already match the specs.
     package var isEmpty: Bool { changes.isEmpty && rollout.isEmpty }
 
-    /// Applies the changes, updates the machines, and waits until the cluster is valid.
+    /// Applies the changes to the store and the cloud.
+    package func update(under lease: ClusterLease, progress: @escaping @Sendable (String) -> Void) async throws {
+        let request = changes.request
+        let world = changes.context.world
+        try await RollingUpdate.refuseOther(of: request.cluster.name, in: request.repository, world, note: progress)
+        try await rollout.deletionGuard?.require(awaitingAPI: rollout.unfinished == nil, progress: progress)
+        var applier = UpdateApplier(of: changes, progress: progress)
+        // The rolling update rings once it has held back the machines that it takes in its own order.
+        applier.ringsDoorbell = rollout.isEmpty || options.isCloudOnly
+        if !changes.isEmpty { try await applier.apply(under: lease) }
+    }
+
+    /// Updates the machines after that, and waits until the cluster is valid.
     ///
     /// - Throws: ``CommandFailure`` as ``RollingUpdate/run(_:observer:)`` does, and if the cluster does not become valid.
     @discardableResult
-    package func apply(
+    package func roll(
         observer: any RolloutObserver,
         progress: @escaping @Sendable (String) -> Void
     ) async throws -> RollingUpdate.Outcome {
         let (name, repository, world) = (
             changes.request.cluster.name, changes.request.repository, changes.context.world
         )
-        try await RollingUpdate.refuseOther(of: name, in: repository, world, note: progress)
-        try await rollout.deletionGuard?.require(awaitingAPI: rollout.unfinished == nil, progress: progress)
-        var applier = UpdateApplier(of: changes, progress: progress)
-        // The rolling update rings once it has held back the machines that it takes in its own order.
-        applier.ringsDoorbell = rollout.isEmpty || options.isCloudOnly
-        if !changes.isEmpty { try await applier.apply() }
         // Nothing could be drained or validated.
         guard !changes.request.cluster.isParked else { return .completed }
         let rolling = try await RollingUpdate(of: name, options: options, in: repository, world)

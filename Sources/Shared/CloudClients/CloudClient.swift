@@ -34,6 +34,7 @@ package struct CloudClient: Sendable {
         while true {
             attempt += 1
             let next = try await request()
+            try await WriteFence.check()
             let outcome: Result<HTTPResponse, FetchError>
             let silence = "\(next.method) \(FetchError.shown(next.url)) has not been answered yet"
             do { outcome = .success(try await Activity.watching(silence) { try await http.send(next) }) } catch let

@@ -92,7 +92,8 @@ struct TicketMachineTests {
             try await bench.converge()
             #expect(try await store.read(report) == nil)
             try await store.write(Array("{}".utf8), to: report, when: .always)
-            try await UpdateApplier(of: outdated) { _ in }.apply()
+            let lease = try ClusterLease(of: CloudWorld.cluster, in: bench.repository, bench.world) { _ in }
+            try await UpdateApplier(of: outdated) { _ in }.apply(under: lease)
             #expect(try await store.read(report) != nil)
         }
     }

@@ -18,7 +18,7 @@ import Testing
 
     @Test func anUpdateCanLeaveGroupsAsTheyWerePublished() async throws {
         try await Bench.atHome { bench, _ in
-            func published() async -> [String] {
+            func published() async throws -> [String] {
                 let nodes = try await CurrentConfiguration(of: name, in: bench.repository)?.nodes ?? [:]
                 return nodes.map {
                     "\($0.prefix(5)) \($1.flags["kubelet"]?["max-pods"] ?? "-") \($1.nodeLabels["a"] ?? "-") \($1.secrets)"
@@ -32,12 +32,12 @@ import Testing
                 try await bench.output(of: line)
             }
             try await bench.output(of: "update cluster --instance-group-roles control-plane,apiserver --yes")
-            #expect(await published() == [#"contr 7 - ["s"]"#, #"nodes - - ["s"]"#])
+            #expect(try await published() == [#"contr 7 - ["s"]"#, #"nodes - - ["s"]"#])
             #expect(try await bench.output(of: "update cluster --instance-group-roles master").contains("No changes"))
             try await bench.output(of: "update cluster --instance-group extra --yes")
-            #expect(await published().suffix(2) == [#"extra 7 - ["s"]"#, #"nodes - - ["s"]"#])
+            #expect(try await published().suffix(2) == [#"extra 7 - ["s"]"#, #"nodes - - ["s"]"#])
             try await bench.output(of: "update cluster --yes")
-            #expect(await published().last == #"nodes 7 b ["s"]"#)
+            #expect(try await published().last == #"nodes 7 b ["s"]"#)
         }
     }
 

@@ -65,6 +65,9 @@ import Testing
         let update = try UpdatePlanner(UpdateRequest(repository: repository, cluster: cluster), in: bench)
         let plan = try await update.plan()
         #expect(await bench.run("update cluster demo.example.com --yes").code == 0)
-        await #expect(throws: GenerationError.self) { try await UpdateApplier(of: plan) { _ in }.apply() }
+        let lease = try ClusterLease(of: "demo.example.com", in: repository, bench) { _ in }
+        await #expect(throws: ClusterLease.Overtaken.self) {
+            try await UpdateApplier(of: plan) { _ in }.apply(under: lease)
+        }
     }
 }

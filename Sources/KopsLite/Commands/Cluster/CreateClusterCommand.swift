@@ -133,13 +133,15 @@ struct CreateClusterCommand: ContextCommand {
             return suggest(name, context.console)
         }
         context.console.line()
-        let declared = request(for: try await repository.resolved(name), in: repository)
-        let request = try await context.withFoundSettings(declared, asksForDNS: topology.dns != nil)
-        try await context.update(request, isConfirmed: true)
+        let plan = try await context.planning(for: name, in: repository) { lease in
+            let declared = request(for: try await repository.resolved(name), in: repository)
+            let found = try await context.withFoundSettings(declared, asksForDNS: topology.dns != nil)
+            return try await context.update(found, under: lease)
+        }
         guard context.dialect == .kops, !scope.leavesMachines else { return }
         var export = try KubeconfigOptions.parse(["--admin"]).export(in: context)
         export.precedesResources = scope.cloudTarget != nil
-        try await export.runIfPossible(for: request.cluster, in: repository, context)
+        try await export.runIfPossible(for: plan.request.cluster, in: repository, context)
     }
 
     private func request(for cluster: ResolvedCluster, in repository: ClusterRepository) -> UpdateRequest {

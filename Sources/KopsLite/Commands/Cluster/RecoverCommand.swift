@@ -69,7 +69,7 @@ struct RecoverClusterCommand: PlanningCommand {
         let rehearsed = try await UpdateRequest(recovering: name, in: plan.rehearsal, options: options)
             .with { $0.rehearsed = CommandContext.commandLine(context.arguments) }
         guard yes else {
-            try await context.update(rehearsed, isConfirmed: false)
+            try await context.update(rehearsed, under: nil)
             let flags = plan.differences.isEmpty ? "--yes" : "--yes --accept-differences"
             return console.line("Nothing was written; to recover the cluster, add \(flags)")
         }
@@ -79,13 +79,15 @@ struct RecoverClusterCommand: PlanningCommand {
         _ = try await review.warnings(before: changes)
         try await recovery.apply(plan, progress: console.line)
         do {
-            let real = try await UpdateRequest(
-                recovering: name,
-                expecting: plan.objects,
-                in: repository,
-                options: options
-            )
-            try await context.update(real, isConfirmed: true)
+            try await context.planning(for: name, in: repository) { lease in
+                let real = try await UpdateRequest(
+                    recovering: name,
+                    expecting: plan.objects,
+                    in: repository,
+                    options: options
+                )
+                try await context.update(real, under: lease)
+            }
         } catch let mismatch as RecoveredObjects.Mismatch {
             throw try await recovery.withdraw(after: mismatch)
         } catch let error where !(error is CancellationError) {

@@ -64,22 +64,6 @@ struct UpdateClusterCommand: ContextCommand {
         if let sshPublicKey {
             try await declareKey(in: sshPublicKey, of: name, in: repository, isConfirmed: yes, context)
         }
-        let cluster = try await ClusterResolver(in: repository).resolvedToUpdate(name)
-        var options = UpdateOptions()
-        options.leavesMachines = scope.leavesMachines
-        options.cloudTarget = scope.cloudTarget
-        options.expectedPlan = approval.expectPlan
-        rollback.apply(to: &options)
-        settingsCheck.apply(to: &options)
-        options.isUrgent = urgency.urgent
-        options.isCloudOnly = deletion.cloudonly
-        options.reliesOnTerminationHandler = context.dialect == .kops
-        digests.apply(to: &options)
-        let whole = UpdateRequest(repository: repository, cluster: cluster, options: options)
-        let chosen = try selection.select(from: cluster)
-        let isWhole = chosen.count == cluster.groups.count + cluster.bastions.count
-        let request = try await isWhole ? context.withFoundSettings(whole) : whole.limited(to: chosen)
-        if yes, !self.yes { try await refuseChangesInPlace(by: request, context) }
         let isAskedFor = kubeconfig.hasUser || kubeconfig.isInternal
         let isWritten = isAskedFor || createKubeConfig ?? (context.dialect == .kops && !scope.leavesMachines)
         var export = isWritten ? try kubeconfig.export(in: context) : nil
@@ -87,8 +71,13 @@ struct UpdateClusterCommand: ContextCommand {
         if kubeconfig.kubeconfig != nil, !isWritten {
             context.console.note("warning: --kubeconfig has no effect without --admin, --user or --create-kube-config")
         }
-        guard yes else { return try await preview(request, context) }
-        try await context.update(request, isConfirmed: true)
+        guard yes else { return try await preview(request(for: name, in: repository, context), context) }
+        let request = try await context.planning(for: name, in: repository, isUrgent: urgency.urgent) { lease in
+            let request = try await self.request(for: name, in: repository, context)
+            if !self.yes { try await refuseChangesInPlace(by: request, context) }
+            try await context.update(request, under: lease)
+            return request
+        }
         // With another target, no machine is launched that could be waited for.
         if isAskedFor, scope.target == .direct {
             try await export?.runWhenPossible(for: request.cluster, in: repository, context)
@@ -105,6 +94,28 @@ struct UpdateClusterCommand: ContextCommand {
             context.console.note($0)
         }
         if let head { context.console.line("Every machine has applied generation \(head).") }
+    }
+
+    private func request(
+        for name: String,
+        in repository: ClusterRepository,
+        _ context: CommandContext
+    ) async throws -> UpdateRequest {
+        let cluster = try await ClusterResolver(in: repository).resolvedToUpdate(name)
+        var options = UpdateOptions()
+        options.leavesMachines = scope.leavesMachines
+        options.cloudTarget = scope.cloudTarget
+        options.expectedPlan = approval.expectPlan
+        rollback.apply(to: &options)
+        settingsCheck.apply(to: &options)
+        options.isUrgent = urgency.urgent
+        options.isCloudOnly = deletion.cloudonly
+        options.reliesOnTerminationHandler = context.dialect == .kops
+        digests.apply(to: &options)
+        let whole = UpdateRequest(repository: repository, cluster: cluster, options: options)
+        let chosen = try selection.select(from: cluster)
+        let isWhole = chosen.count == cluster.groups.count + cluster.bastions.count
+        return try await isWhole ? context.withFoundSettings(whole) : whole.limited(to: chosen)
     }
 
     /// The generation that goes with a template reaches running machines at once, which no script for kops expects.
@@ -150,13 +161,13 @@ struct UpdateClusterCommand: ContextCommand {
         _ context: CommandContext
     ) async throws -> (plan: UpdatePlan, isApplicable: Bool) {
         do {
-            return (try await context.update(request, isConfirmed: false), true)
+            return (try await context.update(request, under: nil), true)
         } catch let failure as Failure where context.dialect == .kops && scope.target == .direct {
             guard try await UpdatePlanner(request, in: context.world).isLeftToTemplate() else { throw failure }
             context.console.note(
                 "warning: \(failure.message), so this plan leaves them out; to apply it, add that --target"
             )
-            return (try await context.update(request.with { $0.leavesMachines = true }, isConfirmed: false), false)
+            return (try await context.update(request.with { $0.leavesMachines = true }, under: nil), false)
         }
     }
 

@@ -72,9 +72,14 @@ struct UpgradeClusterCommand: ContextCommand {
     ) async throws {
         let console = context.console
         let request = UpdateRequest(repository: repository, cluster: cluster).with(settingsCheck.apply)
-        let reconciliation = try await Reconciliation(request, options: rollout.options, in: context.world)
+        let lease = try ClusterLease(of: cluster.name, in: repository, context.world, note: console.note)
+        let reconciliation = try await lease.replanning {
+            let planned = try await Reconciliation(request, options: rollout.options, in: context.world)
+            try await planned.update(under: lease) { console.line($0) }
+            return planned
+        }
         let observer = rollout.observer(of: cluster.name, in: context)
-        guard try await reconciliation.apply(observer: observer, progress: { console.line($0) }) == .completed else {
+        guard try await reconciliation.roll(observer: observer, progress: { console.line($0) }) == .completed else {
             throw CommandFailure("the rolling update was paused or aborted", remedy: "run this command again to go on")
         }
     }
@@ -88,6 +93,7 @@ struct UpgradeClusterCommand: ContextCommand {
         let proposal = try await upgrade.proposal(for: release, finishing: finish)
         for line in proposal.notes + (proposal.changes.isEmpty ? proposal.advice : []) { console.note(line) }
         guard !proposal.changes.isEmpty else {
+            if yes { try await upgrade.finishDeclaration(of: name) }
             if proposal.unavailable.isEmpty, !proposal.unavailablePatches.isEmpty {
                 let patches = proposal.unavailablePatches.joined(separator: " or ")
                 return console.note("\nCannot upgrade until the files of \(patches) can be had")

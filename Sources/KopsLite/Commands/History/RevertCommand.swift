@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
+import ClusterState
+import StateStore
 import Update
 
 struct RevertCommand: PlanningCommand {
@@ -34,11 +36,22 @@ struct RevertCommand: PlanningCommand {
         settingsCheck.apply(to: &options)
         options.isUrgent = urgency.urgent
         options.isCloudOnly = deletion.cloudonly
-        let request = try await UpdateRequest(reverting: name, to: generation, in: repository, options: options)
-        if !request.discardedChanges.isEmpty {
-            context.console.note("warning: going back discards these changes, which were never published:")
-            for line in request.discardedChanges { context.console.note("  \(line)") }
+        var planned: [String: [UInt8]]?
+        try await context.planning(for: name, in: repository, isConfirmed: yes, isUrgent: urgency.urgent) { lease in
+            let specs = try await repository.declared(name).mapValues(\.bytes)
+            guard specs == planned ?? specs else {
+                throw CommandFailure(
+                    "nothing was reverted, because the specs of \(name) were edited after the revert was planned",
+                    remedy: "see what it would discard with kopslite revert \(generation) --name \(name)"
+                )
+            }
+            planned = specs
+            let request = try await UpdateRequest(reverting: name, to: generation, in: repository, options: options)
+            if !request.discardedChanges.isEmpty {
+                context.console.note("warning: going back discards these changes, which were never published:")
+                for line in request.discardedChanges { context.console.note("  \(line)") }
+            }
+            try await context.update(request, under: lease)
         }
-        try await context.update(request, isConfirmed: yes)
     }
 }

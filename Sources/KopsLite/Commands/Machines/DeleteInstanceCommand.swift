@@ -78,7 +78,9 @@ struct DeleteInstanceCommand: ContextCommand {
             }
         }
         do {
-            for line in try await deletion.apply(in: cloud) { context.console.note("warning: \(line)") }
+            let lease = try ClusterLease(of: cluster, in: repository, context.world, note: context.console.note)
+            let warnings = try await lease.hold { try await deletion.apply(in: cloud) }
+            for line in warnings { context.console.note("warning: \(line)") }
         } catch let error where deletion.isThere && !draining.cloudonly {
             // The cloud may be deleting it all the same.
             context.console.note("warning: \(machine) stays drained; to keep it, run kubectl uncordon \(machine)")

@@ -48,14 +48,20 @@ struct DeleteInstanceGroupCommand: PlanningCommand {
         options.acceptsRollback = rollback.acceptRollback
         options.allowsDowngrade = rollback.allowDowngrade
         digests.apply(to: &options)
-        switch try await GroupDeletion.plan(groups, of: name, in: repository, options: options, context.world) {
-        case .specs(let changes, let view):
-            try await undeclare(changes, in: view, context.console)
-            guard yes else { return }
-            try await AppliedRecords(in: repository).noteDeletion(ofGroups: groups, of: name, by: context.world.author)
-            await context.warnOfRemainingSteps(of: name, in: repository)
-        case .update(let request):
-            try await context.update(request, isConfirmed: yes)
+        try await context.planning(for: name, in: repository, isConfirmed: yes) { lease in
+            switch try await GroupDeletion.plan(groups, of: name, in: repository, options: options, context.world) {
+            case .specs(let changes, let view):
+                try await undeclare(changes, in: view, context.console)
+                guard yes else { return }
+                try await AppliedRecords(in: repository).noteDeletion(
+                    ofGroups: groups,
+                    of: name,
+                    by: context.world.author
+                )
+                await context.warnOfRemainingSteps(of: name, in: repository)
+            case .update(let request):
+                try await context.update(request, under: lease)
+            }
         }
     }
 

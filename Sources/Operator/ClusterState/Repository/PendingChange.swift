@@ -136,7 +136,7 @@ package final class PendingChange {
     /// An update that has missed these writes still holds the lease, or has moved the head before releasing it.
     private func noteRaces() async throws {
         guard !replaced.isEmpty, !holdsLease else { return }
-        if try await repository.authenticated.base.readUnlessOversized(layout.lease()) == nil,
+        if try await !ClusterLease.isHeld(of: layout, in: repository.store),
             try await repository.store.readUnlessOversized(layout.head())?.version == head
         {
             return

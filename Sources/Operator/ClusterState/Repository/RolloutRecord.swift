@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
-package import Foundation
+import Foundation
 package import StateStore
 
 /// The progress of a rolling update, from which any operator can finish it.
@@ -9,23 +9,7 @@ package import StateStore
 ///
 /// - Shape: JSON at `rollout/progress.json`, which stays when the update is finished: nobody could tell
 ///   its removal from a loss.
-package struct RolloutRecord: Codable, Sendable, Equatable {
-    /// The process that runs the update.
-    package struct Holder: Codable, Sendable, Equatable {
-        package var author: String
-        package var id: String
-        package var renewed: Date
-        /// Whether it takes the cluster over from kops instead, which needs the same lease.
-        package var isTakeover: Bool?
-
-        package init(author: String, id: String, renewed: Date, isTakeover: Bool? = nil) {
-            self.author = author
-            self.id = id
-            self.renewed = renewed
-            self.isTakeover = isTakeover
-        }
-    }
-
+package struct RolloutRecord: LeasedRecord, Equatable {
     /// What another operator has asked the holder to do once the current machines are ready.
     package enum Request: String, Codable, Sendable {
         case pause
@@ -58,7 +42,7 @@ package struct RolloutRecord: Codable, Sendable, Equatable {
 
     /// Whether the update has ended; the record then holds nothing else.
     package var isFinished: Bool?
-    package var holder: Holder?
+    package var holder: LeaseHolder?
     package var request: Request?
     /// Why the last run ended early.
     package var interruption: String?

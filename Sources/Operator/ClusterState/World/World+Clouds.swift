@@ -44,7 +44,7 @@ extension World {
     /// The ranges that a new network must avoid; none if the account cannot be asked, since the first plan checks them again.
     package func networksOfAccount(in rules: any CloudRules, for repository: ClusterRepository) async -> [IPv4CIDR] {
         let cloud = try? cloud(named: rules.name, for: repository) as? any NetworkListing
-        return (try? await cloud?.networks()) ?? []
+        return await forHint { try await cloud?.networks() } ?? []
     }
 
     package func cloud(named name: String, among providers: ProviderList, in context: CloudContext) throws -> any Cloud

@@ -2,6 +2,7 @@
 package import Clouds
 import ClusterAPI
 package import ClusterState
+import Core
 import Etcd
 import StateStore
 
@@ -87,7 +88,8 @@ package struct MachineDeletion {
         // Its disk may have the last copy of private keys.
         try await repository.refuseLostKeysets(of: cluster)
         let board = try await StatusBoard.read(of: cluster, in: repository.store)
-        let cloud = try? await repository.cluster(cluster).flatMap(repository.providers.of)?.facts
+        let cloud = try await unlessDamaged { try await repository.cluster(cluster) }.flatMap(repository.providers.of)?
+            .facts
         let facts = MachineHealth(launched: launched, board: board, now: world.now, cloud: cloud)
         // Others have left a record, but no machine runs them any more.
         let running =

@@ -13,7 +13,7 @@ extension Enrollment {
             throw CommandFailure("--host: \(login.address) is \(name); nothing has been changed", remedy: remedy)
         }
         // Raspberry Pi OS runs its 32-bit programs on a 64-bit kernel.
-        guard (try? await run(["getconf", "LONG_BIT"]))?.split(separator: "\n").last != "32" else {
+        guard try await run(["getconf", "LONG_BIT"]).split(separator: "\n").last != "32" else {
             throw CommandFailure(
                 "--host: \(login.address) runs a 32-bit system on \(name); nothing has been changed",
                 remedy: remedy
@@ -24,6 +24,17 @@ extension Enrollment {
 
     /// A generation with the group's files for an architecture; if they are missing, they alone are published.
     func generation(for architecture: Architecture, progress: (String) -> Void) async throws -> Generation {
+        try await withoutActuallyEscaping(progress) { progress in
+            let lease = try ClusterLease(of: cluster.name, in: repository, world, note: progress)
+            return try await lease.replanning { try await generation(for: architecture, under: lease, progress) }
+        }
+    }
+
+    private func generation(
+        for architecture: Architecture,
+        under lease: ClusterLease,
+        _ progress: (String) -> Void
+    ) async throws -> Generation {
         let (current, name) = (try await generation(), group.metadata.name)
         let published = try await NodeConfig("nodes/\(name).json", in: current).publishedArchitectures
         guard !published.contains(architecture) else { return current }
@@ -45,7 +56,7 @@ extension Enrollment {
             cluster.machines(of: group).isEmpty ? [architecture] : Architecture.allCases
         let plan = try await plan(for: declared)
         for warning in plan.lock.imageWarnings { progress("warning: \(warning)") }
-        let number = try await UpdateApplier(of: plan) { _ in }.apply()
+        let number = try await UpdateApplier(of: plan) { _ in }.apply(under: lease).generation
         progress("published generation \(number), which has the files of \(name) for \(architecture)")
         return try await generation()
     }

@@ -36,10 +36,13 @@ package struct SiteHost {
 
     /// Updates the cluster, and prints only warnings.
     func publish(_ request: UpdateRequest) async throws {
-        let plan = try await UpdatePlanner(request, in: world).plan()
-        for warning in try await UpdateWarnings(about: plan).all() { note("warning: \(warning)") }
-        let applier = UpdateApplier(of: plan) { [note] in if $0.hasPrefix("warning: ") { note($0) } }
-        if plan.isEmpty { try await applier.confirm() } else { try await applier.apply() }
+        let lease = try ClusterLease(of: request.cluster.name, in: request.repository, world, note: note)
+        try await lease.replanning {
+            let plan = try await UpdatePlanner(request, in: world).plan()
+            for warning in try await UpdateWarnings(about: plan).all() { note("warning: \(warning)") }
+            let applier = UpdateApplier(of: plan) { [note] in if $0.hasPrefix("warning: ") { note($0) } }
+            if plan.isEmpty { try await applier.confirm() } else { try await applier.apply(under: lease) }
+        }
     }
 
     func enrollment(

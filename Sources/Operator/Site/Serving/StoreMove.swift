@@ -180,7 +180,7 @@ package struct StoreMove {
             throw CommandFailure("only a cluster on bare metal can move", remedy: "recover others into the new store")
         }
         try await source.currentKeyring(of: name, isPreview: true)
-        guard try await target.authenticated.base.list(layout.root()).allSatisfy({ try $0 == probe() }) else {
+        guard try await target.authenticated.base.contents(of: layout).allSatisfy({ try $0 == probe() }) else {
             throw CommandFailure(
                 "\(url) has a cluster \(name) already",
                 remedy: "delete that one, or choose another store"
@@ -234,7 +234,7 @@ package struct StoreMove {
         while !isSettled {
             try await world.clock.sleep(for: .seconds(1))
             isSettled = true
-            let keys = try await remains.list(layout.root()).filter { $0.parts[1] != "status" && $0 != last }
+            let keys = try await remains.contents(of: layout).filter { $0.parts[1] != "status" && $0 != last }
             for key in keys {
                 // The pieces of backups and agents are large, and never change.
                 if copied[key] != nil, Int(key.parts.last ?? "") != nil { continue }

@@ -15,38 +15,25 @@ struct CloudApplier: UpdatePart {
     let published: Int?
     let progress: @Sendable (String) -> Void
 
-    func apply(_ planned: DesiredCloud, with keyring: Keyring) async throws {
+    private var removal: MachineRemoval { plan.removal }
+    private var remains: MachineLeftovers { MachineLeftovers(of: cluster, in: repository, world) }
+
+    /// Makes all changes but the deletion of machines that have to be left first; the lease has to be held.
+    ///
+    /// - Returns: What the cloud is to have once those machines are gone.
+    func establish(_ planned: DesiredCloud, with keyring: Keyring) async throws -> DesiredCloud {
         var renderer = machines(plan.lock, keyring)
         renderer.generation = published ?? plan.standing.generation?.number
         renderer.keys = try await machineKeys()
-        let launch = LaunchContext(
-            store: plan.view.store,
-            retired: Set(plan.removal.retired),
-            isRerun: published == nil
-        )
+        let launch = LaunchContext(store: plan.view.store, retired: Set(removal.retired), isRerun: published == nil)
         var declared = planned
         declared.machines = try cluster.launcher.machines(cluster.machines, from: renderer)
         declared.launch = try await cluster.launcher.launch(of: declared.machines, from: renderer, in: launch)
-        try await establish(declared, from: renderer)
-        if cluster.isParked, options.cloudTarget == nil { progress(cluster.parkingNote) }
-    }
-
-    /// Deletes machines once their etcd members and their pods have left, and cleans up after them.
-    private func establish(_ declared: DesiredCloud, from renderer: MachineRenderer) async throws {
         try await AccountPin(in: repository).noteAccount(of: cluster.name, at: plan.location)
         // Every update publishes before it creates, so whoever publishes the first generation has missed nothing.
         let cloud: any Cloud = self.cloud.trusting(published == 1 && plan.launched.isEmpty ? plan.found : nil)
-        func apply(_ desired: DesiredCloud) async throws {
-            try await cloud.apply(desired, approved: plan.changes) { change in
-                progress(change.refusal.map { "warning: \($0)" } ?? change.description)
-            }
-            try await recordAddresses()
-        }
-        let removal = plan.removal
-        let launcher = cluster.launcher
         let due = options.defersWorkers ? plan.withoutResizing(declared) : declared
-        let desired = try await launcher.equipping(due, for: plan.changes, in: cloud, from: renderer)
-        let remains = MachineLeftovers(of: cluster, in: repository, world)
+        let desired = try await cluster.launcher.equipping(due, for: plan.changes, in: cloud, from: renderer)
         if cluster.isParked, !removal.controlPlanes.isEmpty {
             // While an API server is left, since a successor cannot change the provider ID of its Node.
             let workers = removal.machines.filter { !removal.controlPlanes.contains($0) }
@@ -56,8 +43,14 @@ struct CloudApplier: UpdatePart {
         first.retained.formUnion(removal.retained)
         // An autoscaling group takes its machine with it, so there nothing changes before the members have left.
         if !cluster.launching.launchesSuccessors || removal.departures.isEmpty || removal.retained.isEmpty {
-            try await apply(first)
+            try await apply(first, in: cloud)
         }
+        try await requireHead()
+        return desired
+    }
+
+    /// Deletes machines once their etcd members and their pods have left, and cleans up after them.
+    func retire(leaving desired: DesiredCloud, under lease: ClusterLease) async throws {
         if !removal.departures.isEmpty, !removal.retained.isEmpty {
             try await MemberRemovalWait(
                 clusterName: cluster.name,
@@ -70,23 +63,50 @@ struct CloudApplier: UpdatePart {
         }
         let drained = plan.drainedFirst
         try await plan.deletionGuard.drain(removal.drained.filter { !drained.contains($0) }, progress: progress)
-        for machine in removal.retired {
-            progress("delete machine \(machine)")
-            try await launcher.withdraw(.retire(machine), of: cluster.name, in: cloud)
-        }
-        if !removal.retained.isEmpty { try await apply(desired) }
         let deleted = removal.machines.filter { !desired.retained.contains($0) }
-        guard !deleted.isEmpty else { return }
+        if !deleted.isEmpty || !removal.retired.isEmpty || !removal.retained.isEmpty {
+            try await lease.hold {
+                try await requireHead()
+                for machine in removal.retired {
+                    progress("delete machine \(machine)")
+                    try await cluster.launcher.withdraw(.retire(machine), of: cluster.name, in: cloud)
+                }
+                if !removal.retained.isEmpty { try await apply(desired, in: cloud) }
+                try await cleanUp(after: deleted)
+                try await requireHead()
+            }
+        }
+        if cluster.isParked, options.cloudTarget == nil { progress(cluster.parkingNote) }
+    }
+
+    private func apply(_ desired: DesiredCloud, in cloud: any Cloud) async throws {
+        try await cloud.apply(desired, approved: plan.changes) { change in
+            progress(change.refusal.map { "warning: \($0)" } ?? change.description)
+        }
+        try await recordAddresses()
+    }
+
+    private func cleanUp(after deleted: [String]) async throws {
         for machine in deleted {
-            if let advice = launcher.advice(afterDeleting: machine, of: cluster.name, store: store.url) {
+            if let advice = cluster.launcher.advice(afterDeleting: machine, of: cluster.name, store: store.url) {
                 progress(advice)
             }
         }
         if cluster.isParked {
             for machine in deleted { try await remains.forget(machine) }
-        } else {
+        } else if !deleted.isEmpty {
             for line in try await remains.remove(of: deleted, tries: 15) { progress(line) }
         }
+    }
+
+    /// An urgent update and a job of the previous release publish without the lease, and any job may during a drain.
+    private func requireHead() async throws {
+        let head = try await repository.generations(of: cluster.name).head()?.head.generation
+        guard head != published ?? plan.standing.generation?.number else { return }
+        throw CommandFailure(
+            "another job has published for \(cluster.name) while this one changed the cloud, which may be behind",
+            remedy: "run kopslite update cluster \(cluster.name) --yes again"
+        )
     }
 
     /// Keys for the machines that a plan may launch.

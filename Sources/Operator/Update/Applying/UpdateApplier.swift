@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import CloudObjects
+import Clouds
 import ClusterAPI
-import ClusterState
+package import ClusterState
 import Core
 import Etcd
 import Foundation
@@ -31,15 +32,86 @@ package struct UpdateApplier: UpdatePart {
         self.progress = progress
     }
 
-    /// Returns the number of the generation that has the changes.
+    /// What an update has done.
+    package struct Outcome: Sendable {
+        /// The generation that has the changes.
+        package let generation: Int
+        /// Whether it was urgent, and has left the cloud to the job that holds the lease.
+        package let hasOnlyPublished: Bool
+    }
+
+    /// What has been written to the store.
+    private struct Publication {
+        /// `nil` if no generation was needed.
+        let number: Int?
+        let cloud: DesiredCloud
+        let keyring: Keyring
+    }
+
+    /// Holds the lease for the changes, and not for the drains before and between them.
+    ///
+    /// - Throws: ``ClusterLease/Overtaken`` if the plan is outdated; nothing has been written then.
     @discardableResult
-    package func apply() async throws -> Int {
+    package func apply(under lease: ClusterLease) async throws -> Outcome {
+        if !options.isUrgent { try await lease.requireUnchanged() }
         for line in try await plan.deletionGuard.require(progress: progress) { progress("warning: \(line)") }
         try await plan.removal.parking.backUp(cluster.name, beside: plan.board, in: store, world, progress: progress)
         try await plan.deletionGuard.drain(plan.drainedFirst, progress: progress)
+        let changesCloud = !options.leavesMachines && plan.removal.spared.isEmpty
+        let machines = Set(plan.board.reports.map(\.instance)).count
+        var doorbell: DoorbellRing?
+        func announce() async throws -> Publication {
+            guard try await isAsPlanned() else { throw lease.overtaken }
+            let written = try await publish()
+            // With Terraform, the cloud changes later.
+            let isNews = written.number != nil && machines > 0 && options.cloudTarget == nil
+            if ringsDoorbell, isNews { doorbell = DoorbellRing { try await kubeAPI() } }
+            return written
+        }
+        var begun: (applier: CloudApplier, goal: DesiredCloud)?
+        func change() async throws -> Publication {
+            let written = try await announce()
+            guard changesCloud else { return written }
+            let applier = CloudApplier(context: context, plan: plan, published: written.number, progress: progress)
+            begun = (applier, try await applier.establish(written.cloud, with: written.keyring))
+            return written
+        }
+        let held = try await options.isUrgent ? lease.holdIfVacant(change) : lease.hold(change)
+        let published = if let held { held.number } else { try await announce().number }
+        let head = published ?? plan.standing.place.number
+        if let begun { try await begun.applier.retire(leaving: begun.goal, under: lease) }
+        // Only now, since the generation may need a new port or permission.
+        await doorbell?.ring(Doorbell(generation: head, machines: machines))
+        if plan.changes.contains(.endOfTakeover) { try await repository.finishTakeover(of: cluster.name) }
+        return Outcome(generation: head, hasOnlyPublished: changesCloud && held == nil)
+    }
+
+    /// Plans and applies an update, anew whenever another job comes between; returns the generation that has it.
+    @discardableResult
+    package static func run(
+        for cluster: String,
+        in repository: ClusterRepository,
+        _ world: any World,
+        progress: @escaping @Sendable (String) -> Void,
+        planning: () async throws -> UpdatePlan
+    ) async throws -> Int {
+        let lease = try ClusterLease(of: cluster, in: repository, world, note: progress)
+        return try await lease.replanning {
+            try await UpdateApplier(of: planning(), progress: progress).apply(under: lease).generation
+        }
+    }
+
+    /// Edits and jobs of the previous release take no lease.
+    private func isAsPlanned() async throws -> Bool {
+        guard try await store.read(layout.head())?.version == plan.standing.place.version else { return false }
+        return if request.isRecovery { true } else { try await plan.view.isCurrent() }
+    }
+
+    /// Writes all that goes into the store.
+    private func publish() async throws -> Publication {
         try await confirmStore()
         if let edit = request.edit {
-            try await edit.changes.apply(in: plan.view.store)
+            try await edit.changes.apply(in: plan.view.store, holdsLease: true)
             try await AppliedRecords(in: repository).noteDeletion(
                 ofGroups: edit.deletedGroups.sorted(),
                 of: cluster.name,
@@ -54,18 +126,23 @@ package struct UpdateApplier: UpdatePart {
         let keyring = try await checkedProvisioner.create()
         let desired = try await desired(with: keyring)
         try await uploadAgents()
-        let replaced = try? await plan.view.generations(of: cluster.name).head()?.head.generation
+        let replaced = try await unlessDamaged {
+            try await plan.view.generations(of: cluster.name).head()?.head.generation
+        }
         let generation = GenerationChange(context: plan.context, objects: desired.objects, standing: plan.standing)
         let zone =
             plan.changes.contains { $0.kind == PlanEntry.dnsRecordsKind } ? try await generation.abandonedZone() : nil
-        let published = try await publish(generation, with: keyring)
+        var published: Int?
+        if let past = request.past {
+            try await past.declare(cluster.name, over: replaced, in: repository, finishedBy: commands.resume) {
+                published = try await publish(generation, with: keyring)
+            }
+        } else {
+            published = try await publish(generation, with: keyring)
+        }
         if let published { progress("publish generation \(published)") }
-        let machineCount = Set(plan.board.reports.map(\.instance)).count
-        // With Terraform, the cloud changes later.
-        let isNews = published != nil && machineCount > 0 && options.cloudTarget == nil
-        let doorbell = ringsDoorbell && isNews ? DoorbellRing { try await kubeAPI() } : nil
         if published != nil { try await request.held.renewDrafts(in: store) }
-        if let zone { progress(await zone.clear() ?? "delete dns-records/\(zone.names.zone)") }
+        if let zone { progress(await zone.warningOfClearing() ?? "delete dns-records/\(zone.names.zone)") }
         if options.acceptsRollback {
             let accepted = try await repository.superseded(in: cluster.name).values
             try await repository.remember(of: cluster.name) { $0.superseded.subtract(accepted) }
@@ -73,21 +150,15 @@ package struct UpdateApplier: UpdatePart {
         let head = published ?? plan.standing.place.number
         await keepRecoveryCopy(of: head)
         await ChangeMarker(store: store, layout: layout).touch()
-        // If publishing fails, the specs must not change either.
-        try await request.past?.declare(cluster.name, over: replaced, in: repository)
         for loss in request.past?.losses ?? [] { progress("delete \(loss.resource): it \(loss.notes.joined())") }
-        if !options.leavesMachines, plan.removal.spared.isEmpty {
-            try await CloudApplier(context: context, plan: plan, published: published, progress: progress)
-                .apply(desired.cloud, with: keyring)
-        }
-        // Only now, since the generation may need a new port or permission.
-        await doorbell?.ring(Doorbell(generation: head, machines: machineCount))
-        if plan.changes.contains(.endOfTakeover) { try await repository.finishTakeover(of: cluster.name) }
-        return head
+        return Publication(number: published, cloud: desired.cloud, keyring: keyring)
     }
 
     /// Does what is due even if the plan is empty.
     package func confirm() async throws {
+        if request.past != nil {
+            try await PendingChange.finish(PastGeneration.subject, of: cluster.name, in: repository)
+        }
         try await confirmStore()
         await keepRecoveryCopy(of: plan.standing.place.number)
     }
@@ -149,6 +220,7 @@ package struct UpdateApplier: UpdatePart {
             message += " (urgent)"
         }
         writer.supportedSince = try await AgentHistory.supportedSince(after: plan.standing, beside: plan.outdatedAgents)
+        writer.sources = try await generation.sources()
         writer.skipsSettingsCheck = options.skipsSettingsCheck
         if options.skipsSettingsCheck { message += " (without the settings check)" }
         var place = plan.standing.place

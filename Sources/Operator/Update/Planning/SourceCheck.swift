@@ -23,7 +23,7 @@ struct SourceCheck: UpdatePart {
     /// Throws what a plan would throw about the releases of Kubernetes and etcd.
     func checkReleases() async throws {
         let current = try await repository.generations(of: cluster.name).current()
-        let records = await StoredCluster.etcdRecords(of: cluster, in: store)
+        let records = try await StoredCluster.etcdRecords(of: cluster, in: store)
         try await EtcdVersionCheck(cluster: cluster, store: store, records: records).run(against: current)
         _ = try await VersionCheck(cluster: cluster, repository: repository, world: world, commands: commands).run()
     }

@@ -62,7 +62,7 @@ struct StorePlanner: UpdatePart {
 
     /// The changes to the specs in the store that the other changes do not show; `nil` if there are none.
     private func declarationChange(beside others: [PlanEntry]) async throws -> PlanEntry? {
-        let edit = try await request.past?.edit(of: cluster.name, in: repository) ?? request.edit
+        let edit = try request.past?.edit(of: cluster.name) ?? request.edit
         let shown = Set(others.flatMap(\.changes).map(\.description))
         let objects: [ObjectChanges.Write] = edit?.changes.changes ?? []
         let all = objects.flatMap { object -> [Change] in

@@ -3,6 +3,7 @@ import CloudObjects
 import Clouds
 import ClusterAPI
 package import ClusterState
+import Core
 import Machines
 import StateStore
 
@@ -22,7 +23,11 @@ package struct UpdatePlanner: UpdatePart {
         let takeover = TakeoverGuard(context: context)
         try await takeover.refuseUpdate()
         let found: (any CloudSnapshot)? = options.leavesMachines ? nil : try await cloud.snapshot(of: cluster.name)
-        try await AccountPin(in: repository).refuseOtherAccount(of: cluster.name) { await found?.location()?.account }
+        if let found {
+            try await AccountPin(in: repository).refuseOtherAccount(of: cluster.name) {
+                try await found.location()?.account
+            }
+        }
         if let inventory = found?.inventory {
             for group in cluster.groups {
                 try UnsupportedImage.refuse(group.spec.image ?? "", ofNew: group, in: cluster, beside: inventory)
@@ -48,9 +53,9 @@ package struct UpdatePlanner: UpdatePart {
         _ = try await outdatedAgents(on: StatusBoard.read(of: cluster.name, in: store), among: nil)
     }
 
-    /// Whether the cloud says that a template manages the cluster's resources; `false` if it cannot be asked.
-    package func isLeftToTemplate() async -> Bool {
-        let found = try? await cloud.snapshot(of: cluster.name) as? any OwnedSnapshot
+    /// Whether the cloud says that a template manages the cluster's resources.
+    package func isLeftToTemplate() async throws -> Bool {
+        let found = try await cloud.snapshot(of: cluster.name) as? any OwnedSnapshot
         return found?.ownership.target.map { $0 != CloudTarget.direct.name } ?? false
     }
 
@@ -71,7 +76,7 @@ package struct UpdatePlanner: UpdatePart {
         let checked = try await SourceCheck(context: seen).run(beside: stored)
         seen.cluster = seen.cluster.keeping(try await defaults(of: pinned.cluster, beside: stored))
         seen.cluster.formerControlPlaneGroups = try await former.groups(over: stored.inForce)
-        let location = await found?.location()
+        let location = try await found?.location()
         let addons = try await AddonPlanner(context: seen, stored: stored).resolve(in: location?.account, beside: found)
         seen.cluster.addonNeeds = addons.needs
         return try await ChangePlanner(context: seen, stored: stored, checked: checked, found: found)
@@ -109,7 +114,10 @@ package struct UpdatePlanner: UpdatePart {
         let groups = Set(cluster.groups.map(\.metadata.name))
         if let launched { return launched.filter { groups.contains($0.instanceGroup) }.map(\.name) }
         // The declared ones count if the cloud cannot be asked, and if they run although it does not know them.
-        guard let found = try? await cluster.launcher.launched(of: cluster.name, in: cloud), !found.isEmpty || !isAlive
+        guard
+            case .success(let found) = await Result(awaiting: {
+                try await cluster.launcher.launched(of: cluster.name, in: cloud)
+            }), !found.isEmpty || !isAlive
         else { return cluster.machines.map(\.name) }
         return await remainingMachines(among: found, isAlive: isAlive)
     }

@@ -24,11 +24,12 @@ package enum GroupDeletion {
         let cluster = try await view.existing(name)
         let before = try await view.authenticSpecs(name)
         let followed = try await existing(name, cluster, in: view, world)
+        let change = try await PendingChange(DeclarationEdit.subject(deleting: groups), of: name, in: view)
         let removal = GroupRemoval(
             cluster: cluster,
             groups: try await view.groups(of: name),
             names: groups,
-            followed: followed,
+            followed: followed + (change.unfinished == nil ? [] : groups),
             providers: view.providers
         )
         let rest = try removal.rest()

@@ -73,6 +73,11 @@ extension ClusterUpgrade {
         try await declaration.declare(proposal.versions, patches: proposal.patches, channel: location, by: world.author)
     }
 
+    /// Ends a declaration that was interrupted after its last spec.
+    package func finishDeclaration(of name: String) async throws {
+        try await PendingChange.finish("upgrade", of: name, in: repository)
+    }
+
     /// The next minor release, unless an upgrade is unfinished, and then a patch release.
     private func candidates(in channel: Channel) -> [KubernetesVersion] {
         let (current, declared) = (start.kubernetes, declaration.versions)

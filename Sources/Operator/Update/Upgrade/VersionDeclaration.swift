@@ -54,7 +54,8 @@ struct VersionDeclaration {
         let declared = try edited(versions, patches, channel)
         let changes = try DeclarationEdit(of: cluster.name, from: specs, to: declared).changes.changes
         let records = try await AppliedRecords(in: repository).records(ofEdits: changes, by: author)
-        try await ObjectChanges(changes + records).apply(in: repository.store)
+        let command = "the same kopslite upgrade cluster \(cluster.name) --yes"
+        try await ObjectChanges(changes + records, subject: "upgrade", finishedBy: command).apply(in: repository.store)
     }
 
     private static func resolved(

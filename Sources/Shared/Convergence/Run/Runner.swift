@@ -125,6 +125,7 @@ extension TaskGraph.Runner {
             try await announce(changes, of: place, creates: !task.exists(found), record)
             for step in steps {
                 try Task.checkCancellation()
+                try await WriteFence.check()
                 try await task.apply(step, on: writer)
                 await record.note(step.changes)
             }
@@ -165,6 +166,7 @@ extension TaskGraph.Runner {
         guard !all.isEmpty else { return }
         for step in Kind.merge(all) ?? all {
             try Task.checkCancellation()
+            try await WriteFence.check()
             try await first.apply(step, on: writer)
             for (record, changes) in planned { await record.note(changes.filter { step.changes.contains($0) }) }
         }

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 
 /// A store that adds an authentication code to the objects that generations do not cover, and checks it on every read.
 ///
@@ -53,6 +54,7 @@ public struct AuthenticatedStore<Keys: AuthenticationKeys>: StateStore {
     @discardableResult
     public func write(_ bytes: [UInt8], to key: StoreKey, when condition: WriteCondition) async throws -> ObjectVersion
     {
+        try await WriteFence.check()
         guard let kind = ProtectedObject(at: key),
             var authenticator = try await keys.authenticator(toWrite: kind, of: key.parts[0], in: base)
         else { return try await base.write(bytes, to: key, when: condition) }
@@ -68,6 +70,7 @@ public struct AuthenticatedStore<Keys: AuthenticationKeys>: StateStore {
 
     /// See ``StateStore/remove(_:when:)``.
     public func remove(_ key: StoreKey, when condition: WriteCondition) async throws {
+        try await WriteFence.check()
         try await base.remove(key, when: condition)
         guard ProtectedObject(at: key) != nil else { return }
         await keys.note(OwnChange(key: key, stamp: witness.nextStamp(for: key), isRemoval: true))

@@ -50,7 +50,8 @@ struct FirstFormatTests {
         func update(leavesMachines: Bool) async throws {
             let request = UpdateRequest(repository: repository, cluster: try await repository.resolved(name))
                 .with { ($0.isOfTakeover, $0.leavesMachines) = (true, leavesMachines) }
-            try await UpdateApplier(of: UpdatePlanner(request, in: scene.world).plan()) { _ in }.apply()
+            let lease = try ClusterLease(of: request.cluster.name, in: request.repository, scene.world) { _ in }
+            try await UpdateApplier(of: UpdatePlanner(request, in: scene.world).plan()) { _ in }.apply(under: lease)
         }
         try await update(leavesMachines: true)
         let machines = try await site.controlPlanes().map(\.name)
