@@ -19,6 +19,7 @@ public import NodeAPI
 /// <cluster>/admission/<instance>.json                                       a new instance's request for keys, then those
 /// <cluster>/status/<instance>/<agent>.json                                  written by that machine only
 /// <cluster>/status/<instance>/drift.json                                    written by that machine only
+/// <cluster>/jobs/recovered-head                                             lets a recovery be run again
 /// <cluster>/jobs/lease.json                                                 which job changes the cloud
 /// <cluster>/jobs/pending/<digest>.json                                      a change of several objects is unfinished
 /// <cluster>/jobs/races/<digest>.json                                        an object was written beside an update
@@ -140,6 +141,8 @@ public struct ClusterLayout: Sendable, Equatable {
     package func account() throws(StoreError) -> StoreKey { try key("cloud", "account.json") }
     /// What commands tell each other while they run, which is no part of the cluster.
     package func jobs() throws(StoreError) -> StoreKey { try key("jobs") }
+    /// A copy of the head that the last recovery has written.
+    package func recoveredHead() throws(StoreError) -> StoreKey { try key("jobs", "recovered-head") }
     /// The lease of the job that publishes or changes the cloud.
     package func lease() throws(StoreError) -> StoreKey { try key("jobs", "lease.json") }
 

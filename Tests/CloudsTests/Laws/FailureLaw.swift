@@ -156,7 +156,8 @@ struct FailureLaw: Sendable {
         // The repetition would be the run without a fault.
         if state == reference.before, !gate.occurrences.contains(where: \.call.isWrite) { return nil }
         stage.prepareRepetition()
-        let repetition = await stage.run(scene.line)
+        var repetition = result
+        for line in scene.repetition where repetition.code != 0 { repetition = await stage.run(line) }
         if let violation = objection(to: repetition, try await observer.look().difference(from: reference.after)) {
             return violation
         }

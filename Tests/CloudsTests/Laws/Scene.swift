@@ -29,6 +29,9 @@ struct Scene: Sendable {
     var findings: [String: [String]] = [:]
     let prepare: Preparation
 
+    /// What finishes it; a recovery that has published leaves the cloud to an update, as it says.
+    var repetition: [String] { line.hasPrefix("recover") ? [line, Stage.update] : [line] }
+
     var title: [String] { [ground.name, name] }
 
     init(

@@ -140,7 +140,7 @@ extension Bench.Result {
         return String((lines.first { $0.lowercased().hasPrefix("error") } ?? lines.last ?? "").prefix(150))
     }
 
-    var warnings: Int { notes.ranges(of: "warning:").count }
+    var warnings: Int { text.ranges(of: "warning:").count }
     /// Whether it takes what it has found for somebody's old copy.
     var suspectsAttack: Bool { notes.contains("--accept-rollback") }
 }

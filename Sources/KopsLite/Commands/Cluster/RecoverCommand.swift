@@ -93,7 +93,10 @@ struct RecoverClusterCommand: PlanningCommand {
         } catch let error where !(error is CancellationError) {
             throw CommandFailure(
                 reasons: CommandFailure.lines(of: error),
-                details: ["the store is recovered; \(Self.publication(of: name))"]
+                details: [
+                    "the store is recovered; run this command again, or if it has published a generation:"
+                        + " kopslite update cluster \(name) --yes"
+                ]
             )
         }
         if let keyring = target.state.keyring {
@@ -111,11 +114,6 @@ struct RecoverClusterCommand: PlanningCommand {
         }
     }
 
-    /// That update signs what it finds, so its plan has to be read.
-    private static func publication(of name: String) -> String {
-        "to publish, read this plan, and then add --yes: kopslite update cluster \(name) --accept-rollback"
-    }
-
     /// Publishing would take keys away from machines that use them.
     private func stopBeforeUpdate(
         _ recovery: ClusterRecovery,
@@ -131,7 +129,8 @@ struct RecoverClusterCommand: PlanningCommand {
             reasons: ["the store is written, but \(reason)"],
             details: [
                 "fetch them: kopslite import keypair \(keysets) --from MACHINE --name \(name)",
-                Self.publication(of: name),
+                // That update signs what it finds.
+                "to publish, read this plan, and then add --yes: kopslite update cluster \(name) --accept-rollback",
             ]
         )
     }

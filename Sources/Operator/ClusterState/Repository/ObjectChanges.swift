@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 package import StateStore
 
 /// Changes to several objects that are applied together or not at all, and only to objects nobody else has changed.
@@ -67,6 +68,12 @@ package struct ObjectChanges: Sendable {
                 done.append((change, try await make(change, in: store)))
                 if change.isOfSpec, change.after != nil { pending?.wrote(change.key, over: change.before?.stamp) }
             }
+        } catch let doubt as Unanswered {
+            // To take the others back could leave this one alone.
+            throw CommandFailure(
+                reasons: CommandFailure.lines(of: doubt.cause),
+                details: ["a part may have been written; run the same command again to finish"]
+            )
         } catch {
             var stuck: [String] = []
             for (change, version) in done.reversed() {
@@ -78,9 +85,7 @@ package struct ObjectChanges: Sendable {
             }
             if stuck.isEmpty {
                 // If this fails too, the mark stays.
-                if let pending, pending.hasBegun {
-                    try? await withdraw(pending, after: error, of: changes[done.count], in: store)
-                }
+                try? await pending?.withdraw()
                 throw error
             }
             throw CommandFailure(
@@ -92,27 +97,25 @@ package struct ObjectChanges: Sendable {
         }
     }
 
-    /// A write whose answer was lost may have had its effect.
-    private static func withdraw(
-        _ pending: PendingChange,
-        after error: any Error,
-        of failed: Write,
-        in store: any StateStore
-    ) async throws {
-        let found = try await ClusterRepository(reopening: store).unpinned.store.read(failed.key)
-        if found?.bytes != failed.after || (error as? StoreError)?.code == "store-conflict" {
-            try await pending.withdraw()
-        }
+    /// A write that may or may not have had its effect.
+    private struct Unanswered: Error {
+        let cause: any Error
     }
 
     /// Applies one change and returns the object's new version, or `nil` if it was deleted.
     private static func make(_ change: Write, in store: any StateStore) async throws -> ObjectVersion? {
         let condition = change.before.map { WriteCondition.version($0.version) } ?? .absent
-        guard let bytes = change.after else {
+        do {
+            if let bytes = change.after { return try await store.write(bytes, to: change.key, when: condition) }
             try await store.remove(change.key, when: condition)
             return nil
+        } catch let error where error.isOutage {
+            let found = await Result { try await ClusterRepository(reopening: store).unpinned.store.read(change.key) }
+            guard case .success(let found) = found, found?.version == change.before?.version else {
+                throw Unanswered(cause: error)
+            }
+            throw error
         }
-        return try await store.write(bytes, to: change.key, when: condition)
     }
 
     private static func takeBack(_ change: Write, _ version: ObjectVersion?, in store: any StateStore) async throws {

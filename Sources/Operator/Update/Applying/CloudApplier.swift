@@ -63,7 +63,7 @@ struct CloudApplier: UpdatePart {
         }
         let drained = plan.drainedFirst
         try await plan.deletionGuard.drain(removal.drained.filter { !drained.contains($0) }, progress: progress)
-        let deleted = removal.machines.filter { !desired.retained.contains($0) }
+        let deleted = removal.machines.filter { !desired.retained.contains($0) } + removal.departed
         if !deleted.isEmpty || !removal.retired.isEmpty || !removal.retained.isEmpty {
             try await lease.hold {
                 try await requireHead()
@@ -92,11 +92,18 @@ struct CloudApplier: UpdatePart {
                 progress(advice)
             }
         }
+        guard !deleted.isEmpty else { return }
         if cluster.isParked {
             for machine in deleted { try await remains.forget(machine) }
-        } else if !deleted.isEmpty {
-            for line in try await remains.remove(of: deleted, tries: 15) { progress(line) }
+        } else {
+            let left = try await remains.remove(of: deleted, tries: removal.machines.isEmpty ? 1 : 15)
+            for line in left { progress("warning: \(line)") }
+            // An API server that has just drained them is likely to answer the next update.
+            if !left.isEmpty, !removal.drained.isEmpty, !options.isCloudOnly { return }
         }
+        guard !cluster.launching.launchesSuccessors else { return }
+        // Last, so that the next update finds the machine if this one is interrupted.
+        try await MachineAddresses(store: store, layout: layout).change { for machine in deleted { $0[machine] = nil } }
     }
 
     /// An urgent update and a job of the previous release publish without the lease, and any job may during a drain.
@@ -118,14 +125,14 @@ struct CloudApplier: UpdatePart {
         return try Dictionary(uniqueKeysWithValues: machines.map { ($0.name, try issuer.key(of: $0)) })
     }
 
-    /// Records the addresses that the cloud has given to machines, and forgets those of machines that are deleted.
+    /// Records the addresses that the cloud has given to machines, and forgets those of control planes that leave.
     private func recordAddresses() async throws {
         guard plan.changes.contains(where: { [LaunchedMachine.kind, PlanEntry.addressesKind].contains($0.kind) }) else {
             return
         }
         let launched = try await cloud.inventory(of: cluster.name).machines
         try await MachineAddresses(store: store, layout: layout).change { known in
-            for machine in plan.removal.machines + cluster.absentTwins(beside: Set(launched.map(\.name))) {
+            for machine in removal.controlPlanes.union(cluster.absentTwins(beside: Set(launched.map(\.name)))) {
                 known[machine] = nil
             }
             let leaving = plan.removal.controlPlanes

@@ -12,6 +12,8 @@ package struct MachineRemoval: Sendable, Equatable {
     /// The etcd members that are no longer declared.
     var departures: [MemberRemoval] = []
 
+    /// The machines that are gone already, but whose addresses show that an earlier update has not cleaned up after them.
+    var departed: [String] = []
     /// The running machines among them that this update drains.
     var drained: [String] = []
     var parking = Parking()

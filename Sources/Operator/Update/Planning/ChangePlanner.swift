@@ -35,7 +35,7 @@ struct ChangePlanner: UpdatePart {
         var changes = try await storePlanner.changes()
 
         let removalPlanner = RemovalPlanner(context: context, stored: stored, launched: launched)
-        let removal = try await removalPlanner.plan()
+        var removal = try await removalPlanner.plan()
         var addresses = cluster.recordedAddresses ?? [:]
         for machine in launched { addresses[machine.name] = machine.address }
         try cluster.refuseBalancerAddresses(of: addresses)
@@ -47,7 +47,7 @@ struct ChangePlanner: UpdatePart {
         // Any change of a group would also give it its new size.
         if removal.spared.isEmpty {
             changes += try await found?.plan(desired.cloud) ?? []
-            changes += try await addressChanges()
+            changes += try await addressChanges(noting: &removal)
         }
         let rule = removalPlanner.deletionGuard(for: removal)
         return UpdatePlan(
@@ -88,15 +88,20 @@ struct ChangePlanner: UpdatePart {
     }
 
     /// The existing machines whose addresses the store lacks; the control plane records those that groups launch.
-    private func addressChanges() async throws -> [PlanEntry] {
+    private func addressChanges(noting removal: inout MachineRemoval) async throws -> [PlanEntry] {
         guard !cluster.launching.launchesSuccessors else { return [] }
         let addresses = MachineAddresses(store: store, layout: layout)
         let known = if let recorded = cluster.recordedAddresses { recorded } else { try await addresses.all() }
         let absent = cluster.absentTwins(beside: Set(launched.map(\.name)))
+        if found != nil, cluster.launching.providesMachines {
+            let present = launched.map(\.name) + cluster.machines.flatMap(\.names)
+            removal.departed = Set(known.keys).subtracting(present).sorted()
+        }
+        let gone = Set(absent).union(removal.departed)
         let added = launched.filter { known[$0.name] != $0.address && !$0.address.isEmpty }.map {
             Change("+", "\($0.name) \($0.address)")
         }
-        let removed = known.filter { absent.contains($0.key) }.map { Change("-", "\($0.key) \($0.value)") }
+        let removed = known.filter { gone.contains($0.key) }.map { Change("-", "\($0.key) \($0.value)") }
         let changes = (added + removed).sorted { $0.description < $1.description }
         return changes.isEmpty ? [] : [PlanEntry(.modify, PlanEntry.addressesKind, changes: changes)]
     }

@@ -72,7 +72,7 @@ package struct ClusterRecovery {
     /// Verifies a file or the URL of a second store, and looks for what is left of the cluster; writes nothing.
     package func plan(from origin: String, backup: String?, note: (String) -> Void) async throws -> Plan {
         try await repository.refuseFolderOfKops(name)
-        if try await base.read(layout.cluster()) != nil { throw occupied() }
+        if try await base.read(layout.cluster()) != nil, try await !isUnpublished() { throw occupied() }
         let own = try await repository.keyringPlace(of: name).existingWithoutCluster()
         let source = try await source(at: origin, backup: backup, with: own)
         var state = source.state
@@ -156,8 +156,15 @@ package struct ClusterRecovery {
 
     private func isSameStore(as state: SavedState) -> Bool { base.url.prefix { $0 != "?" } == state.store }
 
-    /// Writes the store; until its last object, the cluster's spec, is there, it can be run again.
+    /// Whether the head is still the one that a recovery has written; whoever can forge that can also remove the spec.
+    private func isUnpublished() async throws -> Bool {
+        guard let written = try await base.readUnlessOversized(layout.recoveredHead())?.bytes else { return false }
+        return try await base.readUnlessOversized(layout.head())?.bytes == written
+    }
+
+    /// Writes the store, with the cluster's spec last; it can be run again until the next generation is published.
     package func apply(_ plan: Plan, progress: (String) -> Void) async throws {
+        if try await isUnpublished() { try await base.remove(layout.cluster(), when: .always) }
         // The update that follows would sign them.
         for key in try await plan.leftovers + base.list(layout.pendingChanges()) {
             try await base.remove(key, when: .always)
@@ -177,6 +184,9 @@ package struct ClusterRecovery {
         for machine in try await list.tickets().keys where !tickets.contains("\(machine).json") {
             try await list.record(nil, of: machine)
         }
+        for (key, bytes) in plan.entries where try key == layout.head() {
+            try await base.write(bytes, to: layout.recoveredHead(), when: .always)
+        }
         for (key, bytes) in plan.entries.suffix(1) { try await base.write(bytes, to: key, when: .absent) }
     }
 
@@ -195,7 +205,7 @@ package struct ClusterRecovery {
             reasons: ["\(base.url) already has a cluster \(name), which a recovery never replaces"],
             details: [
                 "to see what it lacks: kopslite validate cluster \(name)",
-                "to finish an interrupted recovery, read this plan, and then add --yes: kopslite update cluster \(name) --accept-rollback",
+                "to finish a recovery that was interrupted after it had published: kopslite update cluster \(name)",
                 "to restore only etcd: kopslite etcd restore \(name) --from FILE",
                 "if it has only junk or old copies: move its folder \(name) aside, and run this command again",
             ]

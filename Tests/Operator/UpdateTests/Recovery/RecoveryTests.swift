@@ -127,7 +127,7 @@ import Testing
                 let isDone = await scene.bench.run("\(scene.recover) --yes").code == 0
                 await scene.bench.store.failAfter(writes: .max)
                 if await scene.bench.run("\(scene.recover) --yes").code != 0 {
-                    try await scene.bench.succeed("update cluster --yes --accept-rollback")
+                    try await scene.bench.succeed("update cluster --yes")
                 }
                 try await scene.expectRecovered(with: authorities)
                 if isDone { return #expect(writes > 20) }
