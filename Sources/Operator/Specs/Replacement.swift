@@ -57,7 +57,7 @@ package struct Replacement {
         self.repository = repository
         let source = files.source ?? "FILE"
         let option = force == .everything ? " --force" : force == .conflicts ? " --force-conflicts" : ""
-        command = "kopslite replace\(option) -f \(source)"
+        command = "kopslite replace -f \(source)\(option)"
         var conflicts: [String] = []
         for stated in files.all {
             let key = try files.key(of: stated)

@@ -196,8 +196,9 @@ final class FakeSystemd: Sendable {
         defer { sd_bus_message_unref(reply) }
         let type: String
         switch name {
-        case "NeedDaemonReload", "RemainAfterExit": type = "b"
-        case "ActiveEnterTimestampMonotonic", "InactiveExitTimestampMonotonic": type = "t"
+        case "NeedDaemonReload", "RemainAfterExit", "ConditionResult": type = "b"
+        case "ActiveEnterTimestampMonotonic", "InactiveExitTimestampMonotonic", "ConditionTimestampMonotonic":
+            type = "t"
         case "ExecMainStatus": type = "i"
         case "NRestarts": type = "u"
         case "Triggers", "Conflicts", "ConflictedBy": type = "as"

@@ -106,6 +106,15 @@ import Testing
         #expect(fake.calls == (change == .stop ? calls.reversed() : calls))
     }
 
+    @Test func aUnitWhoseConditionIsNotMetHasNotStarted() async throws {
+        var script = FakeSystemd.Script()
+        script.strings = ["a_2eservice ConditionTimestampMonotonic": "7"]
+        let failure = await #expect(throws: Failure.self) {
+            try await FakeSystemd(script).serve { try await $0.change("a.service", .start) }
+        }
+        #expect(failure?.code == "unit-condition")
+    }
+
     /// systemd refuses to start a socket while its service is running, and stops a service that excludes the socket.
     @Test(arguments: ["", "Conflicts", "ConflictedBy"]) func aServiceMakesWayForItsSocket(
         exclusion: String

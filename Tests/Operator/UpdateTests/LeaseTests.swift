@@ -157,7 +157,7 @@ struct LeaseTests {
             await beside(bench, "edit ig nodes --name \(Self.name) --set spec.minSize=3 --set spec.maxSize=3").exited(0)
             await beside(bench, Self.update + " --urgent").exited(0)
         }
-        await bench.run(Self.update).expectRefusal("while this one changed the cloud", "--yes again")
+        await bench.run(Self.update).expectRefusal("while this one changed the cloud", "run it again")
         await bench.run(Self.update).exited(0)
         #expect(await workers(of: bench) == 3)
     }

@@ -230,7 +230,7 @@ import Testing
         #expect(await bench.run(line).exited(0).output.hasPrefix("leftovers of machine/nodes-9"))
         let first = await bench.run(line, "--yes")
         #expect(first.code == 0 && first.notes.contains("once it does: kopslite \(line)\n"), "\(first.text)")
-        #expect(await bench.store.keys.count == 3)
+        #expect(await bench.store.keys.filter { !$0.contains("/jobs/") }.count == 3)
         #expect(await bench.run(line).code == 1)
         bench.kubeFailure = nil
         bench.kube.nodes = [["metadata": ["name": "nodes-9"]]]

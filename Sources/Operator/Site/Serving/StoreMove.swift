@@ -234,7 +234,7 @@ package struct StoreMove {
         while !isSettled {
             try await world.clock.sleep(for: .seconds(1))
             isSettled = true
-            let keys = try await remains.contents(of: layout).filter { $0.parts[1] != "status" && $0 != last }
+            let keys = try await remains.list(layout.root()).filter { $0.parts[1] != "status" && $0 != last }
             for key in keys {
                 // The pieces of backups and agents are large, and never change.
                 if copied[key] != nil, Int(key.parts.last ?? "") != nil { continue }

@@ -112,7 +112,7 @@ struct CloudApplier: UpdatePart {
         guard head != published ?? plan.standing.generation?.number else { return }
         throw CommandFailure(
             "another job has published for \(cluster.name) while this one changed the cloud, which may be behind",
-            remedy: "run kopslite update cluster \(cluster.name) --yes again"
+            remedy: "run it again, or kopslite update cluster \(cluster.name) --yes"
         )
     }
 

@@ -177,7 +177,7 @@ public struct S3Store: StateStore {
             try await outcome(of: call, isConditional: condition != .always) { answer in
                 switch answer.response.status {
                 case 204,
-                    200 where answer.response.body.isEmpty,
+                    200 where answer.header("x-amz-request-id") != nil,
                     404 where answer.isAboutObject:
                     return .done(())
                 case 412:
