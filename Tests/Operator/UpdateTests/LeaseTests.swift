@@ -120,7 +120,10 @@ struct LeaseTests {
         try await claim(in: bench, age: age, isDeletion: isDeletion)
         let elapsed = bench.stopwatch()
         let result = await bench.run(Self.update, "--urgent").exited(0)
-        #expect(result.output.contains("have only been published") && elapsed() == .zero, "\(result.text)")
+        #expect(
+            result.output.contains("have only been published") && elapsed() == .seconds(isDeletion == nil ? 0 : 5),
+            "\(result.text)"
+        )
         #expect(try await bench.store.read(layout.head()) != head)
         #expect(await workers(of: bench) == 1)
     }
@@ -174,6 +177,27 @@ struct LeaseTests {
         await bench.run(Self.update).expectRefusal("other@runner has been deleting")
         #expect(await workers(of: bench) == (isFinished ? 0 : 1))
         #expect(await bench.store.keys.isEmpty == isFinished)
+    }
+
+    @Test func anUrgentUpdatePublishesNothingBesideALiveDeletion() async throws {
+        var bench = try await scene()
+        let (original, head) = (bench, try await bench.store.read(layout.head()))
+        try await claim(in: bench, isDeletion: true)
+        bench.clock = TestClock { try? await claim(in: original, renewals: $0 + 1, isDeletion: true) }
+        await bench.run(Self.update, "--urgent").expectRefusal("has been deleting")
+        #expect(try await bench.store.read(layout.head()) == head)
+    }
+
+    @Test func aNewClusterWaitsForTheDeletionOfItsNamesake() async throws {
+        var bench = Bench()
+        let original = bench
+        try await claim(in: bench, isDeletion: true)
+        bench.clock = TestClock { second in
+            #expect(await original.store.keys.count == 1)
+            if second == 3 { try? await original.store.remove(layout.lease(), when: .always) }
+        }
+        let result = await bench.run("create cluster \(Self.name) --zones local-a --kubernetes-version 1.20.2")
+        #expect(result.exited(0).notes.contains("waiting for other@runner"))
     }
 
     @Test func aLeaseMakesNoClusterExistOrCountAsUpdated() async throws {

@@ -153,6 +153,57 @@ import Testing
         }
     }
 
+    @Test(arguments: [
+        ("create secret new -f a", "delete secret new --yes"), ("create ig extra", "delete ig extra --yes"),
+    ])
+    func aMadeUpLeaseMakesNoOldCopyLookLikeARace(creation: String, withdrawal: String) async throws {
+        try await withCluster { bench in
+            let madeUp = #"{"holder": {"author": "x", "id": "x", "renewed": 0}}"#
+            try await bench.store.write(Array(madeUp.utf8), to: layout.lease(), when: .always)
+            let before = await bench.store.objects
+            try await bench.succeed(creation)
+            let saved = await bench.store.objects.filter { before[$0.key] == nil }
+            try #require(saved.keys.contains { $0.parts.contains("races") })
+            try await bench.succeed(withdrawal)
+            for key in try await bench.store.list(layout.races()) { try await bench.store.remove(key, when: .always) }
+            try await bench.succeed("set ig nodes spec.maxSize=2", update)
+            for (key, object) in saved { try await bench.store.write(object.bytes, to: key, when: .always) }
+            try await forget(bench)
+            await bench.refuse("update cluster", saying: "was written before generation")
+        }
+    }
+
+    @Test(arguments: ["set cluster spec.kubelet.maxPods=50", "create ig extra"])
+    func anEditThatIsCancelledBesideAnUpdateIsNoAttack(line: String) async throws {
+        try await withCluster { bench in
+            try await bench.succeed("set ig nodes spec.maxSize=2")
+            _ = await run(update, on: bench, at: "/generations/") {
+                let isWritten = Atomic(false)
+                await bench.store.hook(
+                    before: { _ in
+                        if isWritten.load(ordering: .relaxed) {
+                            throw StoreError.unavailable(url: "", reason: "cancelled")
+                        }
+                    },
+                    after: { if $0.isChange, $0.key.parts[1] == "spec" { isWritten.store(true, ordering: .relaxed) } }
+                )
+                await bench.run(line).exited(1)
+                await bench.store.hook()
+            }.exited(0)
+            #expect(try await bench.succeed(update).contains("publish generation 4"))
+        }
+    }
+
+    @Test func aLargerFileFinishesACancelledReplace() async throws {
+        try await withCluster { bench in
+            var bench = bench
+            #expect(await cancel("replace -f all", on: bench) { count, _ in count == 2 })
+            let group = try await bench.succeed("create ig extra --dry-run -o yaml")
+            bench.files["all"]? += "---\n" + group
+            try await bench.succeed("replace -f all", update)
+        }
+    }
+
     @Test func aRevertKeepsALaterEditOfTheSameSpec() async throws {
         try await withCluster { bench in
             _ = await run("revert 1 --yes", on: bench, at: "/generations/") {

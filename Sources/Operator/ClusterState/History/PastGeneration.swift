@@ -156,7 +156,7 @@ package struct PastGeneration: Sendable {
         let (store, changes) = (repository.store, try edit(of: cluster).changes.changes)
         let change = try await PendingChange(Self.subject, of: cluster, in: repository)
         try await change.run(writing: changes.map(\.key)) {
-            try await change.begin(finishedBy: command, isOfSpecs: true)
+            try await change.begin(finishedBy: command, specs: [])
             do {
                 try await publish()
             } catch let error as GenerationError {

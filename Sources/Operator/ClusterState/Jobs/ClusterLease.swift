@@ -36,6 +36,9 @@ package final class ClusterLease {
     /// The record as it was before the plan that has yet to be applied was made; `nil` without such a plan.
     private var planned: Found??
 
+    /// This job's ID while it holds the lease.
+    package private(set) var id: String?
+
     private var layout: ClusterLayout { ClusterLayout(clusterName: cluster) }
     private var store: any StateStore { repository.authenticated.base }
 
@@ -63,12 +66,18 @@ package final class ClusterLease {
             if let author = record.holder?.author { record.holder?.author = String(author.prefix(100)).onOneLine }
             return (record, object.version)
         } catch let error as StoreError where error.isDamage {
-            throw CommandFailure("\(error)", remedy: "remove \(store.url)/\(key)").asDamage
+            throw CommandFailure("\(error)", remedy: "remove that object").asDamage
         }
     }
 
-    static func isHeld(of layout: ClusterLayout, in store: any StateStore) async throws -> Bool {
-        try await unlessDamaged { try await read(layout.lease(), in: store)?.record.holder } != nil
+    static func holder(of layout: ClusterLayout, in store: any StateStore) async throws -> LeaseHolder? {
+        try await unlessDamaged { try await read(layout.lease(), in: store)?.record.holder }
+    }
+
+    /// Waits until a deletion has ended, which would take the objects of a new cluster with it.
+    package func awaitDeletion() async throws {
+        let found = try await unlessDamaged { try await lease.read() }
+        if found?.record.isDeletion == true { try await awaitVacancy(after: found, toDelete: true) }
     }
 
     /// Removes the lease if a deletion has been interrupted after its last object, and says whether that was so.
@@ -91,13 +100,13 @@ package final class ClusterLease {
             } catch let error where !isUrgent && planned != nil {
                 let found = await Result { try await lease.read() }
                 guard case .success(let found) = found, found?.record.holder != nil || found?.version != seen?.version
-                else { throw error }
+                else { throw seen?.record.isDeletion == true ? besideDeletion(error) : error }
                 try await awaitVacancy(after: found)
             }
             if !isUrgent, let holder = seen?.record.holder, seen?.record.isDeletion == true {
                 throw deleted(by: holder)
             }
-            note("another job has come between; planning again")
+            note("planning again, since another job may have changed the cluster")
             // That job may have changed the keyring.
             await repository.keyringPlace(of: cluster).shared?.forget()
             await repository.authenticated.keys.forget(cluster)
@@ -117,7 +126,7 @@ package final class ClusterLease {
 
     /// Waits for the lease, and holds it during some work.
     ///
-    /// A deletion removes the lease itself, together with the cluster.
+    /// After a deletion, the lease is removed too.
     ///
     /// - Throws: ``Overtaken`` within ``replanning(isUrgent:_:)``; `Failure` `lease-lost`.
     package func hold<Value>(toDelete isDeletion: Bool = false, _ work: () async throws -> Value) async throws -> Value
@@ -139,9 +148,12 @@ package final class ClusterLease {
             let found = try await lease.read()
             if let found, let holder = found.record.holder {
                 let patience = lease.patience(with: holder, within: Self.silence)
-                guard patience == Int(Self.silence.lowerBound), found.record.isDeletion != true,
-                    try await lease.watch(found, for: patience)?.version == found.version
-                else { return nil }
+                let isDeletion = found.record.isDeletion == true
+                guard isDeletion || patience == Int(Self.silence.lowerBound) else { return nil }
+                let isSilent = try await lease.watch(found, for: Int(Self.silence.lowerBound))?.version == found.version
+                // What is published beside a deletion would be left over.
+                if isDeletion, !isSilent { throw deleted(by: holder) }
+                guard isSilent, !isDeletion else { return nil }
             }
             keeper = try await take(over: found)
         } catch let error as any PossibleDamage where error.isDamage {
@@ -166,14 +178,21 @@ package final class ClusterLease {
         under keeper: LeaseKeeper,
         isDeletion: Bool
     ) async throws -> Value {
-        planned = nil
+        (planned, id) = (nil, await keeper.id)
         let renewals = Task { await keeper.keep() }
-        defer { renewals.cancel() }
+        defer {
+            renewals.cancel()
+            id = nil
+        }
         let result = await Result {
             if !isDeletion, try await store.read([layout.head(), layout.cluster()]).isEmpty { throw deleted(by: nil) }
             return try await WriteFence.$check.withValue({ try await keeper.confirm() }, operation: work)
         }
-        if isDeletion, case .success(let value) = result { return value }
+        if isDeletion, case .success(let value) = result {
+            try await keeper.confirm()
+            try await store.remove(layout.lease(), when: .always)
+            return value
+        }
         await keeper.release()
         if let loss = await keeper.loss { throw loss }
         if case .failure = result { _ = try? await removeIfOrphaned() }
@@ -216,9 +235,17 @@ package final class ClusterLease {
     }
 
     private func waiting(for holder: LeaseHolder, isDeletion: Bool) -> String {
-        "waiting for \(holder.author), who is"
-            + " \(isDeletion ? "deleting" : "changing") \(cluster); if that job has stopped, its lease"
-            + " ends within 30 s; an update with --urgent publishes without waiting"
+        let end = "if that job has stopped, its lease ends within 30 s"
+        if isDeletion { return "waiting for \(holder.author), who is deleting \(cluster); \(end)" }
+        return
+            "waiting for \(holder.author), who is changing \(cluster); \(end), and an update with --urgent does not wait"
+    }
+
+    private func besideDeletion(_ error: any Error) -> CommandFailure {
+        CommandFailure(
+            reasons: CommandFailure.lines(of: error),
+            details: ["a deletion of \(cluster) has failed; to finish it: kopslite delete cluster \(cluster)"]
+        )
     }
 
     private func deleted(by holder: LeaseHolder?) -> CommandFailure {

@@ -18,6 +18,8 @@ actor LeaseKeeper {
     /// Set once somebody else has taken the lease.
     private(set) var loss: Failure?
 
+    var id: String { lease.holder.id }
+
     /// Takes a lease; throws ``Lease/Lost`` if somebody else has been faster.
     init(taking lease: Lease<ClusterLease.Record>, of cluster: String, on clock: any Clock<Duration>) async throws {
         var taken = lease
@@ -54,7 +56,7 @@ actor LeaseKeeper {
             guard !holding || !isReleased && age() >= Self.interval else { return }
             var (next, started) = (lease, clock.stopwatch())
             do {
-                try await next.write(holding: holding)
+                try await WriteFence.$check.withValue({}) { try await next.write(holding: holding) }
             } catch let lost as Lease<ClusterLease.Record>.Lost {
                 loss = failure(after: lost.holder)
             }

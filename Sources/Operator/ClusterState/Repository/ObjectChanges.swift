@@ -48,6 +48,11 @@ package struct ObjectChanges: Sendable {
         if stated.contains(where: { $0.key == own && $0.before == nil }) {
             return try await Self.make(changes, as: nil, in: store)
         }
+        let specs = Set(stated.filter(\.isOfSpec).map(\.key.description))
+        var subject = subject
+        if specs.count > 1, !holdsLease {
+            subject = try await PendingChange.subject(coveredBy: specs, of: cluster, in: store) ?? subject
+        }
         let change = try await PendingChange(subject, of: cluster, in: ClusterRepository(reopening: store))
         change.holdsLease = holdsLease
         let isResumed = change.unfinished != nil
@@ -55,8 +60,9 @@ package struct ObjectChanges: Sendable {
         let due = stated.filter { $0.isChange || isResumed && $0.isOfSpec && $0.after != nil }
         try await change.run(writing: due.map(\.key)) {
             if isResumed || due.count(where: \.isOfSpec) > 1 {
-                try await change.begin(finishedBy: command, isOfSpecs: true)
+                try await change.begin(finishedBy: command, specs: specs)
             }
+            try await change.announce(due)
             try await Self.make(due, as: change, in: store)
         }
     }

@@ -15,7 +15,9 @@ package final class PendingChange {
         let id: String
         /// What finishes the change, in words that follow "run".
         let command: String
-        let isOfSpecs: Bool
+        let subject: String
+        /// The keys of the specs that it states: none for a revert, which only a revert finishes, and `nil` for a change of secrets or keys.
+        let specs: Set<String>?
         /// The state that each part has after the change, where a repetition could not tell otherwise.
         package let goals: [String: String]
     }
@@ -27,6 +29,7 @@ package final class PendingChange {
 
     private let repository: ClusterRepository
     private let layout: ClusterLayout
+    private let subject: String?
     private let key: StoreKey?
     private let head: ObjectVersion?
     private var condition = WriteCondition.absent
@@ -37,7 +40,7 @@ package final class PendingChange {
     /// Reads the mark of a subject; a single write has none.
     package init(_ subject: String?, of cluster: String, in repository: ClusterRepository) async throws {
         let layout = ClusterLayout(clusterName: cluster)
-        self.layout = layout
+        (self.layout, self.subject) = (layout, subject)
         self.repository = try repository.unpinned
         head = try await repository.store.readUnlessOversized(layout.head())?.version
         key = try subject.map { try Self.key(of: $0, in: layout) }
@@ -59,14 +62,17 @@ package final class PendingChange {
         try? JSONDecoder().decodeBounded(Mark.self, from: object.bytes)
     }
 
-    /// Whether ``begin(finishedBy:isOfSpecs:goals:)`` has written the mark.
+    /// Whether ``begin(finishedBy:specs:goals:)`` has written the mark.
     package var hasBegun: Bool { ownVersion != nil }
 
     /// Writes the mark, once; the command's checks come before, so that a refusal leaves none.
-    package func begin(finishedBy command: String, isOfSpecs: Bool = false, goals: [String: String] = [:]) async throws
-    {
-        guard let key, !hasBegun else { return }
-        let mark = Mark(id: UUID().uuidString, command: command, isOfSpecs: isOfSpecs, goals: goals)
+    package func begin(
+        finishedBy command: String,
+        specs: Set<String>? = nil,
+        goals: [String: String] = [:]
+    ) async throws {
+        guard let key, let subject, !hasBegun else { return }
+        let mark = Mark(id: UUID().uuidString, command: command, subject: subject, specs: specs, goals: goals)
         do {
             ownVersion = try await repository.store.write(encodeForStore(mark), to: key, when: condition)
         } catch StoreError.conflict {
@@ -130,18 +136,33 @@ package final class PendingChange {
     /// Some stores ignore the condition of a removal.
     private func removeMark() async throws {
         guard let key, let ownVersion, try await holdsMark() else { return }
-        do { try await repository.store.remove(key, when: .version(ownVersion)) } catch StoreError.conflict {}
+        do { try await repository.store.remove(key, when: .version(ownVersion)) } catch StoreError.conflict {
+        } catch let error where error.isOutage {
+            // Without the mark, a repetition would be refused.
+            if try await holdsMark() { throw error }
+        }
     }
 
     /// An update that has missed these writes still holds the lease, or has moved the head before releasing it.
     private func noteRaces() async throws {
         guard !replaced.isEmpty, !holdsLease else { return }
-        if try await !ClusterLease.isHeld(of: layout, in: repository.store),
-            try await repository.store.readUnlessOversized(layout.head())?.version == head
-        {
-            return
+        var note = RaceNote(lease: try await ClusterLease.holder(of: layout, in: repository.store)?.id)
+        if note.lease == nil, try await repository.store.readUnlessOversized(layout.head())?.version == head { return }
+        let generations = try await repository.generations(of: layout.clusterName)
+        note.head = try await unlessDamaged { try await generations.head()?.head.generation }
+        for (key, parent) in replaced {
+            note.lineage = [repository.authenticated.witness.stamps[key] ?? 0]
+            try await note.write(about: key, over: parent ?? 0, in: repository.store)
         }
-        for (key, stamp) in replaced { try await RaceNote.write(about: key, over: stamp, in: repository) }
+    }
+
+    /// Notes the specs that are about to be written beside an update, in case this command is cancelled after them.
+    func announce(_ writes: [ObjectChanges.Write]) async throws {
+        guard !holdsLease, let holder = try await ClusterLease.holder(of: layout, in: repository.store) else { return }
+        for write in writes where write.isOfSpec {
+            try await RaceNote(next: write.after?.sha256, lease: holder.id)
+                .write(about: write.key, over: write.before?.stamp ?? 0, in: repository.store)
+        }
     }
 
     private func undoIfDeleted(_ keys: [StoreKey]) async throws {
@@ -149,7 +170,7 @@ package final class PendingChange {
         guard try await store.read(layout.cluster()) == nil, try await store.list(layout.generations()).isEmpty else {
             return
         }
-        for key in try keys + replaced.keys.map(RaceNote.key(about:)) + [key].compactMap(\.self) {
+        for key in try keys + keys.map(RaceNote.key(about:)) + [key].compactMap(\.self) {
             try await store.remove(key, when: .always)
         }
         throw CommandFailure("\(layout.clusterName) was deleted while this command ran, so nothing is changed")
@@ -162,6 +183,19 @@ extension PendingChange {
         let change = try await PendingChange(subject, of: cluster, in: repository)
         guard change.unfinished != nil, let key = change.key else { return }
         try await repository.store.remove(key, when: change.condition)
+    }
+
+    /// The subject of an unfinished change that a write of some specs covers whole, and so finishes.
+    static func subject(
+        coveredBy specs: Set<String>,
+        of cluster: String,
+        in store: any StateStore
+    ) async throws -> String? {
+        for key in try await store.list(ClusterLayout(clusterName: cluster).pendingChanges()) {
+            let found = try await store.readUnlessOversized(key).flatMap(mark)
+            if let stated = found?.specs, !stated.isEmpty, stated.isSubset(of: specs) { return found?.subject }
+        }
+        return nil
     }
 
     /// Throws if an update would publish half of a change, and returns warnings about the marks that do not count.
@@ -181,7 +215,7 @@ extension PendingChange {
         let future = Int((Date().timeIntervalSince1970 + 600) * 1000)
         var warnings: [String] = []
         for key in try await store.list(layout.pendingChanges()) where key != own {
-            let place = "\(store.url)/\(key)".onOneLine
+            let place = "the object \(key) in the state store".onOneLine
             let found = try await unlessDamaged { .some(try await store.read(key)) }
             // Its writer has finished since the listing.
             if found == .some(nil) { continue }
@@ -189,7 +223,7 @@ extension PendingChange {
                 warnings.append("\(place) is ignored, because it is damaged, forged or dated in the future; delete it")
                 continue
             }
-            if isRevert, mark.isOfSpecs { continue }
+            if isRevert, mark.specs != nil { continue }
             throw CommandFailure(
                 reasons: ["a change of \(cluster) is not finished, and half of it must not be published"],
                 details: [

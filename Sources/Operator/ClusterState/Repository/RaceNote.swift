@@ -7,17 +7,21 @@ package import StateStore
 /// Says from which versions a spec or a secret descends that was written beside an update.
 ///
 /// Such an object is older than the new generation without being part of it, as an old copy is. But only the object descends
-/// from the version that the update has read: neither an old copy does, nor what somebody was made to write over one.
+/// from the version that the update has read, and only its writer has seen that update's random lease, or its head.
 ///
 /// - Shape: JSON below `jobs/races/`.
 struct RaceNote: Codable {
-    let key: String
-    let stamp: Int
-    /// Newest first; a new object descends from the last one that was noted at its place, or from 0.
-    let ancestors: [Int]
+    /// The stamps of the versions, newest first; 0 stands for no object.
+    var lineage: [Int] = []
+    /// The SHA-256 of a version that was about to follow them.
+    var next: String?
+    /// The ID of the lease's holder, and the verified generation, that the writer has seen.
+    let lease: String?
+    var head: Int?
 
     func leads(from ancestor: Int, to object: StoredObject) -> Bool {
-        stamp == object.stamp && ancestors.contains(ancestor)
+        guard let place = lineage.firstIndex(of: ancestor) else { return false }
+        return lineage[..<place].contains(object.stamp) || next == object.bytes.sha256
     }
 
     static func name(of key: StoreKey) -> String { "\(key.description.utf8.sha256.prefix(16)).json" }
@@ -31,14 +35,13 @@ struct RaceNote: Codable {
         try await store.readUnlessOversized(key).flatMap { try? JSONDecoder().decodeBounded(Self.self, from: $0.bytes) }
     }
 
-    /// Notes the version that this program has just written.
-    static func write(about object: StoreKey, over replaced: Int?, in repository: ClusterRepository) async throws {
-        guard let stamp = repository.authenticated.witness.stamps[object] else { return }
-        let last = try await read(at: key(about: object), in: repository.store)
-        let parent = replaced ?? last?.stamp ?? 0
-        let earlier = last?.stamp == parent ? last?.ancestors ?? [] : []
-        let note = RaceNote(key: object.description, stamp: stamp, ancestors: [parent] + earlier.prefix(63))
-        try await repository.store.write(encodeForStore(note), to: key(about: object), when: .always)
+    /// Stores the note for an object, with the version that it has replaced and what is known of that one's descent.
+    func write(about object: StoreKey, over parent: Int, in store: any StateStore) async throws {
+        let last = try await Self.read(at: Self.key(about: object), in: store)
+        let earlier = last?.lease == lease ? last?.lineage.drop { $0 != parent }.dropFirst() ?? [] : []
+        var note = self
+        note.lineage += [parent] + earlier.prefix(62)
+        try await store.write(encodeForStore(note), to: Self.key(about: object), when: .always)
     }
 }
 
@@ -51,7 +54,8 @@ extension ClusterRepository {
         let name = RaceNote.name(of: key)
         if sources.drafts.contains(name), sources.stamps[name] == object.stamp { return true }
         guard object.writtenAfter ?? 0 >= sources.base,
-            let note = try await RaceNote.read(at: RaceNote.key(about: key), in: store)
+            let note = try await RaceNote.read(at: RaceNote.key(about: key), in: store),
+            note.lease != nil && note.lease == sources.lease || note.head ?? 0 >= current.number
         else { return false }
         return note.leads(from: sources.stamps[name] ?? 0, to: object)
     }
@@ -73,14 +77,6 @@ extension ClusterRepository {
             let name = RaceNote.name(of: try StoreKey("\(cluster)/\(path)"))
             sources.stamps[name] = object.stamp
             if isDraft(path, object) { sources.drafts.append(name) }
-        }
-        for key in try await store.list(layout.races()) {
-            guard let name = key.parts.last, sources.stamps[name] == nil,
-                let note = try await RaceNote.read(at: key, in: store)
-            else { continue }
-            // The object has been withdrawn, unless it was created since this view was read.
-            let stored = try await unpinned.store.read(StoreKey(note.key))
-            if stored == nil { sources.stamps[name] = note.stamp }
         }
         return sources
     }

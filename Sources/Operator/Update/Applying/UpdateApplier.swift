@@ -62,7 +62,7 @@ package struct UpdateApplier: UpdatePart {
         var doorbell: DoorbellRing?
         func announce() async throws -> Publication {
             guard try await isAsPlanned() else { throw lease.overtaken }
-            let written = try await publish()
+            let written = try await publish(as: lease.id)
             // With Terraform, the cloud changes later.
             let isNews = written.number != nil && machines > 0 && options.cloudTarget == nil
             if ringsDoorbell, isNews { doorbell = DoorbellRing { try await kubeAPI() } }
@@ -108,7 +108,7 @@ package struct UpdateApplier: UpdatePart {
     }
 
     /// Writes all that goes into the store.
-    private func publish() async throws -> Publication {
+    private func publish(as holder: String?) async throws -> Publication {
         try await confirmStore()
         if let edit = request.edit {
             try await edit.changes.apply(in: plan.view.store, holdsLease: true)
@@ -135,10 +135,10 @@ package struct UpdateApplier: UpdatePart {
         var published: Int?
         if let past = request.past {
             try await past.declare(cluster.name, over: replaced, in: repository, finishedBy: commands.resume) {
-                published = try await publish(generation, with: keyring)
+                published = try await publish(generation, with: keyring, as: holder)
             }
         } else {
-            published = try await publish(generation, with: keyring)
+            published = try await publish(generation, with: keyring, as: holder)
         }
         if let published { progress("publish generation \(published)") }
         if published != nil { try await request.held.renewDrafts(in: store) }
@@ -207,7 +207,8 @@ package struct UpdateApplier: UpdatePart {
     }
 
     /// Publishes a generation if anything has changed, and returns its number.
-    private func publish(_ generation: GenerationChange, with keyring: Keyring) async throws -> Int? {
+    private func publish(_ generation: GenerationChange, with keyring: Keyring, as holder: String?) async throws -> Int?
+    {
         guard try await generation.entry(with: keyring) != nil else { return nil }
         if let key = keyring.signing.first, keyring.signing.allSatisfy({ $0.trusted.isExpired(at: now) }) {
             throw GenerationError.keyExpired(cluster: cluster.name, key: key.id, notAfter: key.notAfter)
@@ -221,6 +222,7 @@ package struct UpdateApplier: UpdatePart {
         }
         writer.supportedSince = try await AgentHistory.supportedSince(after: plan.standing, beside: plan.outdatedAgents)
         writer.sources = try await generation.sources()
+        writer.sources?.lease = holder
         writer.skipsSettingsCheck = options.skipsSettingsCheck
         if options.skipsSettingsCheck { message += " (without the settings check)" }
         var place = plan.standing.place

@@ -78,6 +78,8 @@ package struct GenerationSources: Codable, Sendable, Equatable {
     package var stamps: [String: Int] = [:]
     /// Those among them that have passed its checks, and stay unpublished.
     package var drafts: [String] = []
+    /// The publisher's ID as the holder of the lease; `nil` if it had none.
+    package var lease: String?
 
     package init(base: Int) { self.base = base }
 }
