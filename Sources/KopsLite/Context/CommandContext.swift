@@ -42,6 +42,7 @@ struct CommandContext: Sendable {
         in repository: ClusterRepository,
         isShared choice: Bool? = nil
     ) async throws {
+        try await ClusterLease(of: declaration.clusterName, in: repository, world, note: console.note).awaitDeletion()
         try await KeyringCreation.begin(
             for: declaration,
             in: repository,

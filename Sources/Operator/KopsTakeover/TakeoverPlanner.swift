@@ -73,8 +73,9 @@ struct TakeoverPlanner {
             obstacles.append(
                 "\(kops.folder.place) has to stay as kops has it; pass another prefix with --state, such as s3://BUCKET/kopslite"
             )
-        } else if try await own.paths().contains(where: { !$0.hasPrefix("rollout/") && !$0.hasSuffix("keyring.json") })
-        {
+        } else if try await own.paths().contains(where: {
+            !$0.hasPrefix("rollout/") && !$0.hasPrefix("jobs/") && !$0.hasSuffix("keyring.json")
+        }) {
             obstacles.append("\(own.place) is not empty; pass another prefix with --state")
         }
         plan.kopsVersion = String(decoding: try await kops.versionFile.bytes() ?? [], as: UTF8.self)

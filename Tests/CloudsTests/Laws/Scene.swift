@@ -125,7 +125,7 @@ extension Scene {
         Scene("update without changes", update, after: running),
         Scene("revert", "revert 1 --yes", after: running + [grow, "set cluster spec.kubelet.maxPods=50", update]),
         Scene("upgrade", "upgrade cluster --yes", declares: true) { try await runWithStoredKeyring(&$0) },
-        Scene("update that skips a minor release", update, findings: ["1.28": ["store", "cloud"]]) { stage in
+        Scene("update that skips a minor release", update, findings: ["1.28": ["store", "cloud", "/nodes"]]) { stage in
             try await runWithStoredKeyring(&stage)
             try await stage.succeed("set cluster spec.kubernetesVersion=1.29.1", update)
             try await stage.succeed("set cluster spec.kubernetesVersion=1.30.1")

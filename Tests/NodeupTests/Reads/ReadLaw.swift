@@ -33,7 +33,7 @@ struct ReadLaw {
     /// Returns the code of a failure or a warning that it reports.
     let run: (FaultyWorld) async throws -> String?
 
-    /// Tries a sample of the faults, or all of them if the environment has `FAULT_POINTS=all`.
+    /// Tries a sample of the faults, or all of them in the soak, or if the environment has `FAULT_POINTS=all`.
     func check(_ name: String) async throws {
         let sound = await FaultyWorld(machine, answers: answers)
         let found = await outcome(in: sound)
@@ -44,7 +44,7 @@ struct ReadLaw {
 
         var random = Seeded(Seeded.seeds(1)[0])
         var chosen = points
-        if ProcessInfo.processInfo.environment["FAULT_POINTS"] != "all" {
+        if !Seeded.isThorough, ProcessInfo.processInfo.environment["FAULT_POINTS"] != "all" {
             chosen = points.filter { pinned.contains($0.read) && $0.occurrence == 1 && $0.extent == .thisRead }
             #expect(chosen.count == pinned.count, "\(name) has to read \(pinned)")
             chosen += points.shuffled(using: &random).prefix(sampleSize)

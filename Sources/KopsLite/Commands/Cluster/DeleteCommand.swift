@@ -47,6 +47,9 @@ struct DeleteClusterCommand: ContextCommand {
     @Flag(name: [.short, .long], help: "Delete the cluster.")
     var yes = false
 
+    /// A deletion without the keyring takes no lease either.
+    private var needsKeyring: Bool { !external && !withoutKeyring }
+
     func validate() throws {
         if unregister, external { throw ValidationError("--unregister and --external exclude each other") }
         if cloud != nil, !external { throw ValidationError("--cloud requires --external") }
@@ -57,12 +60,12 @@ struct DeleteClusterCommand: ContextCommand {
         let name = try target.name(in: context)
         let repository = try target.repository(in: context)
         let lease = try ClusterLease(of: name, in: repository, context.world, note: context.console.note)
-        if yes, !external, !withoutKeyring, try await lease.removeIfLeftByDeletion() {
+        if yes, needsKeyring, try await lease.removeIfLeftByDeletion() {
             context.console.line("Only the lease of the deletion of \(name) was left.")
             return try await tidyUp(after: name, in: repository, context)
         }
         try await refuse(name, in: repository)
-        guard yes, !external, !withoutKeyring else { return try await delete(name, in: repository, context) }
+        guard yes, needsKeyring else { return try await delete(name, in: repository, context) }
         try await lease.hold(toDelete: true) {
             // The job that this one has waited for may have changed any of that.
             try await refuse(name, in: repository)
@@ -75,7 +78,7 @@ struct DeleteClusterCommand: ContextCommand {
         try await repository.refuseFolderOfKops(name)
         if isEmpty, !external { _ = try await repository.existing(name) }
         try await DeletionLoss(of: name, in: repository).refuseProtected()
-        if !withoutKeyring, !external { try await repository.requireKeyringToDelete(name) }
+        if needsKeyring { try await repository.requireKeyringToDelete(name) }
         if !external { try await repository.refuseDeletionDuringTakeover(of: name) }
     }
 
@@ -127,9 +130,9 @@ struct DeleteClusterCommand: ContextCommand {
             )
         }
         let hosts = try await repository.hosts(of: name)
-        if let keyring = try await repository.forget(name, withoutKeyring: withoutKeyring) {
-            context.console.line(keyring)
-        }
+        let lease = try ClusterLayout(clusterName: name).lease()
+        let keyring = try await repository.forget(name, withoutKeyring: !needsKeyring) { needsKeyring && $0 == lease }
+        if let keyring { context.console.line(keyring) }
         try await tidyUp(after: name, in: repository, context)
         context.console.line("Deleted cluster: \"\(name)\"")
         for host in hosts { context.console.line(host.resetAdvice) }
@@ -143,7 +146,7 @@ struct DeleteClusterCommand: ContextCommand {
     /// Without the keyring, the key of a name server cannot be opened.
     private func clear(_ zone: ClusterZone?, of name: String, _ context: CommandContext) async throws {
         do { try await retries.run(in: context) { try await zone?.clear() } } catch {
-            if withoutKeyring || external { return context.console.note("warning: \(error)") }
+            if !needsKeyring { return context.console.note("warning: \(error)") }
             throw CommandFailure(
                 reasons: CommandFailure.lines(of: error),
                 details: [

@@ -47,7 +47,7 @@ struct DeleteInstanceCommand: ContextCommand {
             guard let deletion else { throw argument.missing(among: launched.map(\.name), of: cluster) }
             return deletion
         }
-        var deletion = try await checked(among: launched)
+        let deletion = try await checked(among: launched)
         let host = try await repository.hosts(of: cluster).first { $0.name == machine }
         var hadToken = false
         if host != nil, try await ServerRecord(in: repository.store) != nil {
@@ -72,14 +72,19 @@ struct DeleteInstanceCommand: ContextCommand {
                 context.console.note("warning: \(line)")
             }
             try await draining.drain(found, of: resolved, guardedBy: rule, in: repository, context)
-            // etcd may have lost another member meanwhile.
-            if found.role == .controlPlane {
-                deletion = try await checked(among: cloud.inventory(of: cluster).machines)
-            }
         }
         do {
             let lease = try ClusterLease(of: cluster, in: repository, context.world, note: context.console.note)
-            let warnings = try await lease.hold { try await deletion.apply(in: cloud) }
+            let warnings = try await lease.hold {
+                guard found?.role == .controlPlane else {
+                    return try await deletion.apply(
+                        in: cloud,
+                        isCordoned: found?.isStopped == false && !draining.cloudonly
+                    )
+                }
+                // etcd may have lost another member meanwhile.
+                return try await checked(among: cloud.inventory(of: cluster).machines).apply(in: cloud)
+            }
             for line in warnings { context.console.note("warning: \(line)") }
         } catch let error where deletion.isThere && !draining.cloudonly {
             // The cloud may be deleting it all the same.

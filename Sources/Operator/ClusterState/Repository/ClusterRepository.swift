@@ -211,7 +211,7 @@ package struct ClusterRepository: Sendable {
         try await remove(last.dropLast())
         // Commands that need no lease may have written until the spec was gone.
         try await removeRest()
-        try await remove([layout.lease()])
+        try await remove([layout.lease()].filter { !isForeign($0) })
         return keeping
     }
 

@@ -41,6 +41,10 @@ package struct SavedSnapshot {
             copy.name = BackupName(taken: now, revision: record.name.revision)
             copy.taken = now.formatted(.iso8601)
             copy.reason = .before("restore of \(record.name)")
+            // An interrupted command has imported it already.
+            if let last = try await place.backups.list().last?.record, last.reason == copy.reason {
+                copy.name = last.name
+            }
         }
         if let earlier = try await place.backups.find(copy.name)?.record, earlier.snapshot == copy.snapshot {
             do {

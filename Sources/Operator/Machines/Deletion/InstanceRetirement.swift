@@ -24,13 +24,15 @@ package struct InstanceRetirement {
     }
 
     /// Has a worker's group launch a successor, and waits for that; returns what has gone wrong.
-    package func surge(within limit: Duration, progress: (String) -> Void) async throws -> String? {
+    package func surge(within limit: Duration, progress: @escaping (String) -> Void) async throws -> String? {
         guard cluster.launching.launchesSuccessors, machine.role == .node, !machine.isDetached else { return nil }
         let cloud = try world.cloud(named: cluster.rules.name, for: repository)
         let drain = try await drain()
         let before = try await members(in: cloud)
         progress("detach \(machine.name), and wait for its successor")
-        try await cluster.launcher.withdraw(.detach(machine.name), of: cluster.name, in: cloud)
+        try await ClusterLease(of: cluster.name, in: repository, world, note: progress).hold {
+            try await cluster.launcher.withdraw(.detach(machine.name), of: cluster.name, in: cloud)
+        }
         let elapsed = world.stopwatch()
         var cause = ""
         while elapsed() < limit {

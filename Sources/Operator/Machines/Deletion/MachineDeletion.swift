@@ -59,15 +59,16 @@ package struct MachineDeletion {
         )
     }
 
-    /// Deletes the machine, and returns warnings about what is left of it.
-    package func apply(in cloud: any MachineDeleting) async throws -> [String] {
+    /// Deletes the machine, and returns warnings about what is left of it; throws if that is a Node which `isCordoned`.
+    package func apply(in cloud: any MachineDeleting, isCordoned: Bool = false) async throws -> [String] {
         if isThere { try await cloud.deleteMachine(machine, of: remains.clusterName) }
         if isTwin {
             let layout = ClusterLayout(clusterName: remains.clusterName)
             try await MachineAddresses(store: remains.store, layout: layout).change { $0[machine] = nil }
         }
         // A machine can be deleted while no API server answers.
-        let left = try await remains.remove(of: [machine])
+        let left = try await remains.remove(of: [machine], tries: isCordoned ? 3 : 1)
+        if isCordoned, !left.isEmpty { throw CommandFailure(reasons: left) }
         // A declared machine is created again with the same name, and takes over its Node.
         return isDeclared && launching.providesMachines ? [] : left
     }

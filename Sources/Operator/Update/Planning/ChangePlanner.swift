@@ -93,7 +93,7 @@ struct ChangePlanner: UpdatePart {
         let addresses = MachineAddresses(store: store, layout: layout)
         let known = if let recorded = cluster.recordedAddresses { recorded } else { try await addresses.all() }
         let absent = cluster.absentTwins(beside: Set(launched.map(\.name)))
-        if found != nil, cluster.launching.providesMachines {
+        if found != nil, !options.isUrgent, cluster.launching.providesMachines {
             let present = launched.map(\.name) + cluster.machines.flatMap(\.names)
             removal.departed = Set(known.keys).subtracting(present).sorted()
         }

@@ -93,7 +93,11 @@ package enum GroupDeletion {
             where published.isEmpty
         { return [] }
         let found = try await cloud.inventory(of: name)
-        return Set(published + found.machines.map(\.instanceGroup) + found.groups).sorted()
+        // An interrupted deletion leaves the addresses of the group's machines.
+        let addresses = try await MachineAddresses(store: repository.store, layout: ClusterLayout(clusterName: name))
+            .all()
+        let departed = addresses.keys.compactMap { $0.wholeMatch(of: /(.+)-[0-9]+b?/).map { String($0.1) } }
+        return Set(published + found.machines.map(\.instanceGroup) + found.groups + departed).sorted()
     }
 
     private static func edit(

@@ -35,6 +35,7 @@ struct Retries: Sendable {
                 guard round + 1 < Self.tries else { break }
                 let delay = Self.backoff.wait(after: round + 1, using: &random)
                 try await pauses.pause(for: max(delay, min(asked ?? .zero, .seconds(30))), because: "\(error)")
+                try await WriteFence.check()
             }
         }
         throw last ?? StoreError.unavailable(url: "", reason: "no attempt was made")
