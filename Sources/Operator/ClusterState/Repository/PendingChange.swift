@@ -92,12 +92,13 @@ package final class PendingChange {
         do {
             try await writes()
             try await noteRaces()
-            try await removeMark()
         } catch {
             if (error as? StoreError)?.code != "store-unreadable" { try await undoIfDeleted(keys) }
             throw error
         }
         try await undoIfDeleted(keys)
+        // Last, since only a command that has failed with its mark in place can be repeated.
+        try await removeMark()
     }
 
     /// Says which version of a spec or a secret a write has replaced.
