@@ -13,7 +13,7 @@ extension Failure: PossibleDamage {
     package var isDamage: Bool { ["object-forged", "keyring-foreign"].contains(code) }
 }
 
-/// The value of a read; `nil` if it is absent or damaged. What cannot be reached remains an error.
+/// The value of a read; `nil` if it is absent or damaged, and an error if it cannot be reached.
 package func unlessDamaged<Value>(
     isolation: isolated (any Actor)? = #isolation,
     _ read: () async throws -> Value?

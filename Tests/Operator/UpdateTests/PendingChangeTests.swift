@@ -112,7 +112,9 @@ import Testing
     @Test func aForgedMarkHoldsNothingUp() async throws {
         try await withCluster { bench in
             try await bench.store.write([1], to: StoreKey("\(layout.pendingChanges())/x.json"), when: .absent)
-            #expect(await bench.run("\(update) --urgent").exited(0).notes.contains("x.json in the state store is ignored"))
+            #expect(
+                await bench.run("\(update) --urgent").exited(0).notes.contains("x.json in the state store is ignored")
+            )
         }
     }
 
