@@ -234,11 +234,12 @@ struct AWSMachineTests {
                 try read("\(out)/kubernetes.tf")
                 + read("\(out)/data/aws_iam_role_policy_masters-demo-example-com_policy")
             Self.expect(text, shows: rows.map(\.terraform) + ["key_name = aws_key_pair.", "kms:CreateGrant"])
-            let result = await bench.run("update cluster --target cloudformation --out \(out) --yes").exited(1)
+            let result = await bench.run("update cluster --target cloudformation --out \(out) --yes")
             guard rows[0].cloudFormation != nil else {
-                #expect(result.notes.contains("spec.suspendProcesses: CloudFormation cannot"), "\(result.text)")
+                result.expectRefusal("spec.suspendProcesses: CloudFormation cannot")
                 continue
             }
+            result.exited(0)
             stacks.append("\(out)/kubernetes.json")
             Self.expect(try read("\(out)/kubernetes.json"), shows: rows.map(\.cloudFormation) + [Self.keyPair])
         }

@@ -167,7 +167,8 @@ actor KopsMachines {
         }
         let path = request.url.prefix { $0 != "?" }.split(separator: "/").dropFirst(2).map(String.init)
         let document = try await serve(request.method, path, (try? JSONValue(parsing: request.body)) ?? [:])
-        return HTTPResponse(status: document == nil ? 404 : 200, body: try (document ?? [:]).encoded())
+        let absence: JSONValue = ["kind": "Status", "reason": "NotFound", "code": 404]
+        return HTTPResponse(status: document == nil ? 404 : 200, body: try (document ?? absence).encoded())
     }
 
     private func serve(_ method: String, _ path: [String], _ body: JSONValue) async throws -> JSONValue? {
