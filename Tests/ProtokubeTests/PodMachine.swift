@@ -140,6 +140,22 @@ struct PodMachine {
 
     var flag: String? { get async { await handed()?["spec"]?["flag"]?.string } }
 
+    /// What a container of the pod that kubelet has would read at a path if it started at this moment.
+    func reads(_ path: String, in name: String = "kube-apiserver") async -> String? {
+        let pod = await handed(name)
+        let mounts = pod?.container?["volumeMounts"]?.array ?? []
+        let file = mounts.first { $0["mountPath"]?.string == path }
+        let directory = mounts.first { path.hasPrefix(($0["mountPath"]?.string ?? "") + "/") }
+        let machine = await node.machine
+        // A read-only directory has to have the mount point.
+        if directory != nil, machine.text(at: FilePath(path)) == nil { return nil }
+        guard let mount = file ?? directory,
+            let volume = pod?["spec"]?["volumes"]?.array?.first(where: { $0["name"] == mount["name"] }),
+            let source = volume["hostPath"]?["path"]?.string, let target = mount["mountPath"]?.string
+        else { return nil }
+        return machine.text(at: FilePath(source + path.dropFirst(target.count)))
+    }
+
     /// Leaves the logs of the pod that was handed over last, and shows its mirror as ready.
     func run(_ name: String = "kube-apiserver", restarts: Int = 0, error: String = "") async {
         guard var mirror = await handed(name) else { return }

@@ -20,6 +20,7 @@ import Turns
     private static func manifest(_ flag: String, image: String = "v1.34.3", policy: String? = nil) -> JSONValue {
         let container: JSONValue = [
             "image": .string("registry:5000/kube-apiserver:\(image)"), "command": [.string(flag)],
+            "volumeMounts": policy == nil ? [] : [["name": "policy", "mountPath": "/srv/policy"]],
         ]
         let volume: JSONValue = ["name": "policy", "hostPath": ["path": "/srv/policy", "type": "File"]]
         let startedWith = policy.map { "policy \(Array($0.utf8).sha256.prefix(12))" } ?? ""

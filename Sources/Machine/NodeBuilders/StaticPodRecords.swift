@@ -8,6 +8,8 @@ import SystemPackage
 package struct StaticPodRecords: Sendable {
     /// The code of a static pod that has failed, and has no manifest to go back to.
     package static let failureCode = "static-pod-failed"
+    /// The annotation with the names and digests of the files that a pod reads when it starts.
+    package static let startedWith = "kopslite.io/started-with"
 
     private let node: any NodeReader
 
@@ -24,7 +26,7 @@ package struct StaticPodRecords: Sendable {
         guard let declared = try await json(name, in: NodePaths.deferredManifests),
             let record = try await json(name, in: NodePaths.workingManifests),
             // A return to the working manifest is not over while kubelet still has another one.
-            try await Self.command(in: json(name, in: NodePaths.manifests)) == Self.command(in: declared)
+            try await Self.start(of: json(name, in: NodePaths.manifests)) == Self.start(of: declared)
         else { return false }
         return try record["manifest"] == declared || record["tolerated"]?.string == declared.encoded().sha256
     }
@@ -39,9 +41,10 @@ package struct StaticPodRecords: Sendable {
         try await json(name, in: NodePaths.failedManifests)?["formerError"]?.string != nil
     }
 
-    private static func command(in manifest: JSONValue?) -> [JSONValue] {
+    private static func start(of manifest: JSONValue?) -> [JSONValue] {
         let container = manifest?["spec"]?["containers"]?.array?.first
-        return [container?["image"] ?? .null, container?["command"] ?? .null]
+        let files = manifest?["metadata"]?["annotations"]?[startedWith]
+        return [container?["image"] ?? .null, container?["command"] ?? .null, files ?? .null]
     }
 
     /// protokube reports a record that is damaged.

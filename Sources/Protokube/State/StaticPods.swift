@@ -17,7 +17,7 @@ struct StaticPods: Sendable {
         /// nodeup has not declared it for protokube to start.
         case undeclared
         case absent
-        /// kubelet has an earlier version.
+        /// kubelet has an earlier version, or one that lacks copies of its files.
         case outdated
         case current
     }
@@ -77,13 +77,25 @@ struct StaticPods: Sendable {
     func podState(of name: String) async throws -> PodState {
         guard let declared = try await declared(name) else { return .undeclared }
         guard try await node.status(of: target.appending(name)) != nil else { return .absent }
-        return try await handed(name)?.manifest == declared ? .current : .outdated
+        return try await has(declared, as: name) ? .current : .outdated
+    }
+
+    /// Whether kubelet has a manifest just as it would get it, with the copies of its files.
+    func has(_ manifest: JSONValue, as name: String) async throws -> Bool {
+        guard let given = try await given(name)?.manifest, given.withOriginals == manifest else { return false }
+        let plan = try await plan(for: manifest, as: name)
+        return plan.manifest == given && plan.missing.isEmpty
     }
 
     func declared(_ name: String) async throws -> JSONValue? { try await manifest(source.appending(name)) }
 
-    /// What kubelet has, without the marks of its handover; earlier releases gave a pod no UID.
+    /// What kubelet has, as it was declared; earlier releases gave a pod no UID.
     func handed(_ name: String) async throws -> (manifest: JSONValue, uid: String?)? {
+        try await given(name).map { ($0.manifest.withOriginals, $0.uid) }
+    }
+
+    /// The same with the copies that it mounts, but without the marks of its handover.
+    private func given(_ name: String) async throws -> (manifest: JSONValue, uid: String?)? {
         guard var handed = try await manifest(target.appending(name)) else { return nil }
         guard var metadata = handed["metadata"]?.object else { return (handed, nil) }
         let uid = metadata.removeValue(forKey: "uid")?.string
@@ -102,6 +114,39 @@ struct StaticPods: Sendable {
     }
 
     var working: WorkingManifests { WorkingManifests(node: node) }
+
+    /// Makes a manifest whose pod works the way back, and removes the copies that are left over.
+    func keep(_ manifest: JSONValue, as name: String, generation: Int?) async throws {
+        let (plan, copies) = (try await plan(for: manifest, as: name), FileCopies(node: node, name: name))
+        let withCopies = plan.changed.isEmpty ? plan.manifest : nil
+        if plan.changed.isEmpty { try await copies.make(plan) }
+        try await working.keep(manifest, withCopies: withCopies, as: name, generation: generation)
+        try await copies.removeAll(besides: inUse(name))
+    }
+
+    /// The manifests whose copies are needed: the one that kubelet has, and the way back.
+    private func inUse(_ name: String) async throws -> [JSONValue] {
+        try await [given(name)?.manifest, working.read(name)?.withCopies].compactMap(\.self)
+    }
+
+    private func plan(for manifest: JSONValue, as name: String) async throws -> FileCopies.Plan {
+        try await FileCopies(node: node, name: name).plan(for: manifest, after: inUse(name))
+    }
+
+    /// Makes sure that nodeup is not between writing a newer file and declaring the manifest that belongs to it.
+    ///
+    /// - Throws: ``Failure`` `pod-files-change` (waiting).
+    func requireFiles(of name: String) async throws {
+        guard let declared = try await declared(name), let file = try await plan(for: declared, as: name).changed.first,
+            await appliedGeneration() == nil, try await !isUrgent()
+        else { return }
+        throw Failure(
+            .waiting,
+            code: "pod-files-change",
+            "the file \(file) is not the one that \(name) names, and nodeup has not finished",
+            hint: "if this lasts, see what stops nodeup: journalctl -u nodeup -u nodeup-follow"
+        )
+    }
 
     /// How long kubelet has been running; `nil` if it is not.
     func kubeletUptime() async throws -> Duration? {
@@ -144,7 +189,10 @@ struct StaticPods: Sendable {
 
     /// kubelet keeps a UID that a manifest has, and names the pod's log directory after it.
     private func hand(_ manifest: JSONValue, as name: String) async throws {
-        var manifest = manifest
+        let plan = try await plan(for: manifest, as: name)
+        try await FileCopies(node: node, name: name).make(plan)
+        for file in plan.changed { log("\(name) gets \(file) as it is, which is not as it was declared") }
+        var manifest = plan.manifest
         manifest["metadata"]?["annotations"]?[Self.mark] = .string(now().formatted(.iso8601))
         manifest["metadata"]?["uid"] = .string(UUID().uuidString.lowercased().replacing("-", with: ""))
         try await write(manifest, as: name)

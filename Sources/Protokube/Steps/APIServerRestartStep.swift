@@ -61,6 +61,7 @@ struct APIServerRestartStep: Step {
             try await api.ready()
             try await recovery.noteReady(Self.manifest, generation: nil)
             try await pods.requireSettledKubelet()
+            try await pods.requireFiles(of: Self.manifest)
             try await takeTurn(for: change)
             try await recovery.noteWrites(work: recovery.writes() == .work)
             await recess.begin(for: holder)

@@ -80,6 +80,7 @@ struct ControllerRestartStep: Step {
         if let rollback = try await recovery.rollback(of: name) { throw rollback }
         try await recovery.noteReady(name, generation: nil)
         try await requireUpgradedAPIServer()
+        try await pods.requireFiles(of: name)
         let isUrgent = try await pods.isUrgent()
         try await turn.take(for: change, isUrgent: isUrgent)
         restarted.value = isUrgent ? .urgent : .alone

@@ -31,6 +31,14 @@ struct StartupFiles {
     }
 }
 
+extension NodePaths {
+    /// Whether nodeup keeps keys or certificates of the cluster at a path in a static pod's own directory.
+    package static func isKeyOfPod(_ path: FilePath) -> Bool {
+        [apiServer, controllerManager, scheduler].contains(path.removingLastComponent()) && FileReaders.of(path) != nil
+            && (["crt", "key", "pub"].contains(path.extension) || path.lastComponent?.string == "encryption.yaml")
+    }
+}
+
 extension NodeTask {
     /// The files that the task manages.
     package var ownedPaths: [FilePath] { claims.ownedPaths }

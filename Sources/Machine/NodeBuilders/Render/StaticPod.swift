@@ -81,7 +81,7 @@ struct StaticPod: Sendable {
                 "name": .string(name),
                 "namespace": "kube-system",
                 "labels": ["component": .string(name), "k8s-app": .string(name), "tier": "control-plane"],
-                "annotations": ["kopslite.io/started-with": .string(startedWith)],
+                "annotations": .object([StaticPodRecords.startedWith: .string(startedWith)]),
             ],
             "spec": [
                 "hostNetwork": true,

@@ -5,9 +5,7 @@ package struct PodObservation: Sendable {
     /// Which manifest kubelet has.
     package enum Handed: Sendable {
         case declared
-        /// The last one that has worked, with the operator's files as they are now.
-        case former
-        /// The same with the files that it has worked with.
+        /// The last one that has worked, with the files that it has worked with.
         case fallback
         /// One that neither is declared any more nor has a claim to have worked.
         case superseded
@@ -93,8 +91,7 @@ package enum PodStep: Sendable, Equatable {
         switch seen.handed {
         case .declared: return .reject(fault)
         case .superseded: return .start
-        case .former where fault == .exits || seen.isRejected: return .start
-        case .former, .fallback:
+        case .fallback:
             if seen.isRejected { return .giveUp(fault) }
             // What worked does so no longer, and the declared manifest may be the remedy.
             return seen.predatesOutage ? .wait : .handDeclared
