@@ -69,6 +69,13 @@ struct InputsRun {
             )
         }
         try await SealedInputs(node: node).write(inputs)
+        var tasks = try NodeGraph.tasks(for: inputs)
+        let revocable = config.revocableTasks(among: tasks)
+        var undo = try await UndoRecord.read(on: node)
+        // An approved plan has to find the machine as it was.
+        if request.expected == nil {
+            try await undo.restoreSysctls(besides: tasks, revocable: revocable, at: options.now(), on: node)
+        }
         await reporter.enter(.downloading, "\(config.assets.count) assets", inputs: inputs)
         let assets = try await Downloads.needed(by: config, besides: baked, on: node)
         let source = Downloads(http: CurlClient())
@@ -76,15 +83,14 @@ struct InputsRun {
             try await source.fetch($0, for: inputs, from: store, to: node)
         }
         if !isFirstBoot { try await fetch(assets) }
-        var tasks = try NodeGraph.tasks(for: inputs)
         if defersPackages { tasks = try DeferredPackages.removed(from: tasks, of: config) }
         if request.expected == nil, try await NodeStage(on: node) == .new {
             tasks = FirstImages.ordering(tasks, of: config, baked: baked)
         }
         if isFirstBoot { tasks = try FirstImages.addingHeadStart(to: tasks, of: config, clock: options.clock) }
         let downloads = isFirstBoot ? DownloadTask.all(of: assets, usedBy: tasks, fetch: fetch) : []
-        var undo = try await UndoRecord.read(on: node)
-        try await undo.note(config.operatorTasks(among: tasks), on: node)
+        let list = NodeRun.list(of: inputs.boot.clusterName)
+        try await undo.note(revocable, after: former?.config.settingTasks ?? [], of: list, on: node)
         let run = try await Self.list(downloads + tasks, of: inputs.boot, undoing: undo, on: node)
         await reporter.enter(.converging, "planning", inputs: inputs)
         var options = options
@@ -100,8 +106,13 @@ struct InputsRun {
         }
         await FailedTasks.note(report, on: node)
         try await UrgentWait.release(podsOf: inputs, on: node)
+        do {
+            try await undo.finish(after: report, of: tasks, revocable: revocable, at: options.now(), on: node)
+        } catch  where report.failed {
+            // A full disk may be why tasks have failed, and must not hide that.
+            Console.warn(error)
+        }
         guard !report.failed else { return report }
-        try await undo.finish(besides: tasks, on: node)
         if let former, former.config.assets != config.assets {
             // An image that stays pinned only takes space.
             try? await unpinImages(of: former, besides: inputs)
@@ -125,5 +136,18 @@ struct InputsRun {
                 "io.cri-containerd.pinned="
             )
         }
+    }
+}
+
+extension RunResult {
+    /// The same result, which also says what nodeup has lately left on the machine instead of undoing it.
+    func naming(leftOn node: any NodeReader) async throws -> RunResult {
+        guard let left = try await UndoRecord.read(on: node).warning else { return self }
+        var result = self
+        // A report has room for one of them.
+        result.failure?.message += "; \(left.message)"
+        result.warning?.message += "; \(left.message)"
+        result.warning = result.warning ?? left
+        return result
     }
 }

@@ -18,6 +18,10 @@ struct Trace: Sendable, Equatable {
     }
 
     init(of identity: String, _ clause: String) { self.init(digest: identity.utf8.sha256, clause) }
+
+    init(linkAt path: FilePath, to target: ByteString) {
+        self.init(of: "link to \(target.escaped)", "\(path) is now a link to \(target)")
+    }
 }
 
 /// A task whose object can be told from another one of the same name.
@@ -28,7 +32,7 @@ protocol TraceableTask: DeclaredTask {
 
 extension NodeReader {
     /// What is at a path, without following a link.
-    fileprivate func trace(of path: FilePath) async throws -> Trace? {
+    func trace(of path: FilePath) async throws -> Trace? {
         guard let status = try await status(of: path) else { return nil }
         if status.kind == .regular {
             return Trace(digest: try await sha256(of: path), "\(path) is now a file with other contents")
@@ -36,7 +40,7 @@ extension NodeReader {
         guard let target = try await target(of: path) else {
             return Trace(of: status.kind.rawValue, "\(path) is now \(status.kind.noun)")
         }
-        return Trace(of: "link to \(target.escaped)", "\(path) is now a link to \(target)")
+        return Trace(linkAt: path, to: target)
     }
 
     /// What is mounted on a path.

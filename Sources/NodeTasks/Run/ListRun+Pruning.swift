@@ -22,6 +22,7 @@ extension ListRun {
     func noteDropped(in record: inout OwnershipRecord) async throws {
         let before = record
         for key in record.orphans(declared: declared) { record.marks[ByteString(key)]?.isDeclared = false }
+        for key in released { record.marks[ByteString(key)] = nil }
         if record != before { try await record.write(on: node) }
     }
 
@@ -31,27 +32,51 @@ extension ListRun {
     }
 
     /// The removal of what this list created but no longer has, except what another list declares.
-    func pruning(_ record: OwnershipRecord, _ request: Request) async throws -> Pruning {
+    func pruning(_ record: OwnershipRecord, _ request: Request, except: Set<String> = []) async throws -> Pruning {
         let orphans = record.orphans(declared: declared.union(tidied.values)).filter {
-            request.prunes || withdrawn.contains($0)
+            (request.prunes || withdrawn.contains($0)) && !released.contains($0) && !except.contains($0)
         }
         return try await Pruning(try await removals(of: orphans), in: record, on: node)
     }
 
+    /// The withdrawn units, modules and host names, which hold no data.
+    var withdrawnServices: Set<String> {
+        withdrawn.filter { key in
+            let task = try? Removal.task(key)
+            return task is ServiceTask || task is KernelModuleTask || task is HostsBlockTask
+        }
+    }
+
+    /// Removes those before all else: they may be why other tasks fail, and a unit may need its files to stop.
+    func withdrawServices(
+        in record: inout OwnershipRecord,
+        _ options: ConvergeOptions,
+        _ observer: (any ConvergeObserver)?,
+        _ journal: RunJournal
+    ) async throws -> ConvergeReport? {
+        guard !withdrawn.isEmpty else { return nil }
+        let removal = try await pruning(record, Request(), except: withdrawn.subtracting(withdrawnServices))
+        guard !removal.keys.isEmpty else { return nil }
+        let report = await remove(removal, options, observer, journal)
+        for task in report.tasks where task.isAsDeclared { record.marks[removal.keys[task.id] ?? ""] = nil }
+        return report
+    }
+
     /// The same run, which also removes the files, directories and kernel settings that the list created in some
-    /// directories and no longer has.
+    /// directories and no longer has, and the withdrawn files that it created anywhere.
     ///
     /// Unlike pruning, this precedes the services that read them, which may not start otherwise, and restarts those.
     package func tidying(_ directories: [FilePath]) async throws -> ListRun {
         let record = try await recovered(try await OwnershipRecord.read(list, on: node))
         let orphans = record.orphans(declared: declared).filter { key in
-            guard let task = try? Removal.task(key) else { return false }
+            guard !released.contains(key), let task = try? Removal.task(key) else { return false }
             if let directory = task as? DirectoryTask {
                 let path = directory.path
                 let isUsed = tasks.contains { $0.claims.ownedPaths.contains { $0.isWithin(path) } }
                 return !isUsed && directories.contains { path != $0 && path.isWithin($0) }
             }
             guard task is FileTask || task is SysctlTask else { return false }
+            if withdrawn.contains(key) { return true }
             return task.claims.clears.allSatisfy { path in directories.contains { path.isWithin($0) } }
         }
         guard !orphans.isEmpty else { return self }
@@ -69,7 +94,7 @@ extension ListRun {
             directory.expendable = paths
             return directory
         }
-        var run = try ListRun(list: list, tasks: tasks + sparing, on: node)
+        var run = try ListRun(list: list, tasks: tasks + sparing, releasing: released, on: node)
         run.tidied = removed
         run.withdrawn = withdrawn
         return run
@@ -120,6 +145,15 @@ extension ListRun {
         if let cause = report.rootFailures.first {
             return pruning.graph.unreached(because: cause.id, at: options.now())
         }
+        return await remove(pruning, options, observer, journal)
+    }
+
+    private func remove(
+        _ pruning: Pruning,
+        _ options: ConvergeOptions,
+        _ observer: (any ConvergeObserver)?,
+        _ journal: RunJournal
+    ) async -> ConvergeReport {
         let removed = await pruning.graph.converge(
             on: node,
             reader: node,

@@ -31,6 +31,8 @@ public struct ListRun: Sendable {
     var tidied: [TaskID: ByteString] = [:]
     /// The ownership keys of the orphans that are removed even if the request does not prune.
     var withdrawn: Set<String> = []
+    /// The ownership keys of objects that are not the list's, whatever its record says.
+    let released: Set<String>
 
     /// Prepares a run.
     ///
@@ -40,13 +42,18 @@ public struct ListRun: Sendable {
     ///   - node: The machine.
     /// - Throws: ``Failure`` as ``TaskGraph/init(declared:)``.
     public init(list: String, tasks: [any NodeTask], on node: any NodeWriter) throws {
+        try self.init(list: list, tasks: tasks, releasing: [], on: node)
+    }
+
+    init(list: String, tasks: [any NodeTask], releasing released: Set<String>, on node: any NodeWriter) throws {
         let tasks = Self.sparingGroups(tasks)
+        self.released = released
         self.list = list
         self.tasks = tasks
         self.node = node
         graph = try NodeTaskGraph(tasks)
         keys = Dictionary(
-            tasks.compactMap { task in Removal.key(of: task).map { (task.id, $0) } },
+            tasks.compactMap { task in Removal.key(of: task).flatMap { released.contains($0) ? nil : (task.id, $0) } },
             uniquingKeysWith: { first, _ in first }
         )
     }
@@ -112,6 +119,7 @@ public struct ListRun: Sendable {
         let removal = request.prunes || !withdrawn.isEmpty ? try await pruning(record, request) : nil
         let journal = RunJournal(on: node, keys: keys, now: options.now)
         try await journal.begin(list: list, pid: pid, total: graph.count + (removal?.keys.count ?? 0))
+        let early = try await withdrawServices(in: &record, options, observer, journal)
         var report = await graph.converge(
             on: node,
             reader: node,
@@ -125,9 +133,10 @@ public struct ListRun: Sendable {
         for task in report.tasks where task.isAsDeclared {
             if let key = tidied[task.id] { record.marks[key] = nil }
         }
+        if let early { report = early.followed(by: report) }
         if removal != nil {
             // Decided again, because somebody may have changed an object since the run began.
-            let removal = try await pruning(record, request)
+            let removal = try await pruning(record, request, except: early == nil ? [] : withdrawnServices)
             let removed = await prune(removal, unless: report, options, observer, journal)
             for task in removed.tasks where task.isAsDeclared {
                 record.marks[removal.keys[task.id] ?? ""] = nil

@@ -2,7 +2,7 @@
 public import Convergence
 import Core
 public import NodeProtocols
-import SystemPackage
+package import SystemPackage
 
 /// A systemd unit: its definition, whether it runs, and whether it starts at boot.
 ///
@@ -64,7 +64,9 @@ public struct ServiceTask: DeclaredTask {
     let enabled: Bool?
     /// Whether another unit starts it, such as a timer, so that both running and not running are correct.
     let isTriggered: Bool
-    let restartOn: [TaskID]
+    var restartOn: [TaskID]
+    /// Files that it reads when it starts, and that may come with the machine; it restarts if one is put back.
+    package var reads: Set<FilePath> = []
     /// Whether it should exist.
     public let ensure: Ensure
     /// The task of the same list that writes its unit file.

@@ -39,6 +39,8 @@ public struct SymlinkTask: DeclaredTask {
     let target: String
     /// Whether it should exist.
     public let ensure: Ensure
+    /// Whether it takes the place of a regular file.
+    var replacesFile = false
 
     /// Declares a link.
     public init(
@@ -79,7 +81,7 @@ public struct SymlinkTask: DeclaredTask {
 
     /// Plans the steps from the current state to the declared one.
     public func plan(from found: Found?) throws -> [Step] {
-        if let found, found.kind != .symlink {
+        if let found, found.kind != .symlink, found.kind != .regular || !replacesFile {
             throw typeConflict("not-a-symlink", at: path, found.kind, not: "a symbolic link")
         }
         guard ensure == .present else { return found.map { [.remove($0.target)] } ?? [] }

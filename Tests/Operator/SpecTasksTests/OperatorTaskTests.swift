@@ -77,10 +77,10 @@ struct OperatorTaskTests {
             let sample = try SampleNode(.node, of: SampleSpecs.resolved(fields))
             let tasks = try (sample.inputs.config.tasks ?? []).map { try OperatorTask.parse($0.task) as any NodeTask }
             var undo = try await UndoRecord.read(on: node)
-            try await undo.note(tasks, on: node)
+            try await undo.note(tasks, of: "list", on: node)
             let report = try await undo.run(of: tasks, as: "list", on: node).converge(pid: 1)
             try #require(!report.failed, "\(report.text)")
-            try await undo.finish(besides: tasks, on: node)
+            try await undo.finish(after: report, of: tasks, revocable: tasks, at: report.ended, on: node)
         }
 
         for text in ["one", "two"] {

@@ -97,16 +97,19 @@ enum Declare {
         dropIns: [String: String] = [:],
         after: [TaskID],
         restartOn: [TaskID],
+        reads: Set<FilePath> = [],
         preparedBy preparations: [TaskID] = []
     ) -> any NodeTask {
-        ServiceTask(
+        var task = ServiceTask(
             name,
             definition: definition,
             dropIns: dropIns,
             restartOn: restartOn,
             id: .service(name),
             after: after
-        ).sparingReloads(preparedBy: preparations)
+        )
+        task.reads = reads
+        return task.sparingReloads(preparedBy: preparations)
     }
 
     static func triggeredService(_ name: String, definition: String, after: [TaskID]) -> any NodeTask {

@@ -38,8 +38,14 @@ package struct KubeletBuilder: NodeBuilder {
         }
         let damage = DamagedCertificateTask(after: context.isControlPlane ? [] : [JoinCertificateTask.id])
         let restartOn = StartupFiles(by: .kubelet, among: files).ids + others + [damage.id]
-        return try files + [damage, Declare.service(Self.service, after: needs, restartOn: restartOn)]
-            + certificate(context)
+        let words = (context.config.flags["kubelet"] ?? [:]).values.flatMap(FlagFiles.words)
+        let service = Declare.service(
+            Self.service,
+            after: needs,
+            restartOn: restartOn,
+            reads: Set(words.map { FilePath($0) })
+        )
+        return try files + [damage, service] + certificate(context)
     }
 
     /// The task that replaces kubelet's certificate when the signing authority changes.

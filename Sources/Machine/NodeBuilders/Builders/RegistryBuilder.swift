@@ -12,7 +12,7 @@ import SystemPackage
 struct RegistryBuilder: NodeBuilder {
     private static let folder = NodePaths.credentialProviders.appending("bin")
     private static let configuration = NodePaths.credentialProviders.appending("config.json")
-    private static let sandbox = "nodeup-sandbox.service"
+    static let sandbox = "nodeup-sandbox.service"
 
     /// containerd pulls the sandbox image by itself, without asking kubelet for credentials.
     func tasks(for context: NodeContext) throws -> [any NodeTask] {

@@ -62,12 +62,6 @@ extension NodeConfig {
     /// Whether `spec.packages` has a package, in any version.
     package func hasPackage(_ name: String) -> Bool { packages.contains { $0.prefix { $0 != "=" } == name } }
 
-    /// Those among a machine's tasks that are the operator's.
-    package func operatorTasks(among all: [any NodeTask]) -> [any NodeTask] {
-        let names = Set((tasks ?? []).map(\.name))
-        return all.filter { names.contains($0.id.name) }
-    }
-
     /// The failure of a task, which names the field if it is one of the operator's.
     package func attributing(_ failure: Failure?, to id: TaskID) -> Failure? {
         guard var failure, let task = tasks?.first(where: { $0.name == id.name }) else { return failure }
