@@ -12,7 +12,8 @@ struct ProgramSandbox: Sendable {
     /// Takes the root, the image or else the program, the snapshotter and the seconds, and then the command.
     ///
     /// Root without capabilities could still write to `/proc/sys`, so that is mounted read-only. kubelet validates its
-    /// configuration against the version of the cgroups.
+    /// configuration against the version of the cgroups. With KILL as its first signal, `timeout` would end as it does
+    /// when the kernel kills the program for want of memory.
     private static let script = """
         set -eu
         exec 2>&1
@@ -42,11 +43,16 @@ struct ProgramSandbox: Sendable {
         mount -t proc -o ro proc "$root/proc"
         PATH=/program:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
         echo \(ready)
-        timeout --signal KILL "$seconds" setpriv --no-new-privs --inh-caps=-all \\
+        timeout --signal HUP --kill-after 2 "$seconds" setpriv --no-new-privs --inh-caps=-all \\
             --bounding-set=-all,+sys_chroot,+net_bind_service chroot "$root" "$@" || exit
         """
     private static let ready = "the sandbox is ready"
-    private static let namespaces = ["--mount", "--net", "--pid", "--ipc", "--uts", "--fork", "--kill-child"]
+    /// From containerd 2.2 on the daemon mounts the image, so the machine's mounts have to come in; none goes out.
+    private static let namespaces = [
+        "--mount", "--propagation", "slave", "--net", "--pid", "--ipc", "--uts", "--fork", "--kill-child",
+    ]
+    /// The exit code of `timeout` for a program that has run for all of its time.
+    private static let stillRunning: Int32 = 124
     /// Larger files are logs or data, not settings.
     private static let fileLimit = 1 << 20
 
@@ -54,31 +60,52 @@ struct ProgramSandbox: Sendable {
     var runner: any CommandRunner = SubprocessRunner()
     var folder: FilePath = "/run/kopslite/settings-check"
     var snapshotter = "overlayfs"
-    /// A refusal takes half a second on one core.
+    /// A refusal takes half a second on one core; a program that has said nothing by then gets four times as long.
     var seconds = 5
 
-    /// The words with which a program refuses its settings; `nil` if it ends otherwise, or not at all.
+    /// The words with which a program refuses its settings; `nil` if it has run and has not refused them.
+    ///
+    /// - Throws: ``Failure`` if it has not run, which says nothing of its settings.
     func refusal(of start: ProgramStart) async throws -> String? {
+        var (output, code) = try await run(start, for: seconds)
+        if code == Self.stillRunning, output.isEmpty { (output, code) = try await run(start, for: 4 * seconds) }
+        // Other codes are those of `chroot`, the loader, a signal, or a crash of Go's runtime.
+        guard [0, 1, 255, Self.stillRunning].contains(code), let last = output.split(separator: "\n").last,
+            !last.hasPrefix("setpriv: "), !last.contains("not found (required by ")
+        else {
+            let words = output.split(separator: "\n").last?.prefix(300) ?? "it has said nothing"
+            throw Failure(
+                .transient,
+                code: "sandbox-failed",
+                "it has not run in its sandbox (status \(code)): \(words)"
+            )
+        }
+        return Refusal.words(in: output, code: code)
+    }
+
+    /// What has been printed since the sandbox was ready, and the exit code.
+    private func run(_ start: ProgramStart, for seconds: Int) async throws -> (String, Int32) {
         let root = folder.appending(String(start.digest.prefix(16)))
         // A run that was killed may have left it.
-        try await clear(root, of: start)
+        try await clear(root)
         let result: CommandResult
         do {
             try await fill(root, for: start)
-            result = try await runner.result(of: command(for: start, in: root))
+            result = try await runner.result(of: command(for: start, in: root, seconds: seconds))
         } catch {
-            try await clear(root, of: start)
+            try await clear(root)
             throw error
         }
-        try await clear(root, of: start)
-        guard result.text.contains(Self.ready) else {
-            let reason = (result.text + result.lastErrors).split(separator: "\n").last ?? ""
+        try await clear(root)
+        let text = result.text
+        guard let ready = text.firstRange(of: Self.ready + "\n") else {
+            let reason = (text + result.lastErrors).split(separator: "\n").last?.prefix(300) ?? ""
             throw Failure(.transient, code: "sandbox-failed", "its sandbox cannot be set up: \(reason)")
         }
-        return Refusal.words(in: result.text, code: result.code)
+        return (String(text[ready.upperBound...]), result.code)
     }
 
-    private func command(for start: ProgramStart, in root: FilePath) -> Command {
+    private func command(for start: ProgramStart, in root: FilePath, seconds: Int) -> Command {
         let source =
             switch start.source {
             case .file(let path): path.string
@@ -117,12 +144,13 @@ struct ProgramSandbox: Sendable {
         }
     }
 
-    private func clear(_ root: FilePath, of start: ProgramStart) async throws {
+    private func clear(_ root: FilePath) async throws {
         let image = FilePath("\(root).image")
         if try await node.status(of: image) != nil {
-            // Only containerd's snapshot is left, which expires after a day if this fails.
-            let options = ["--rm", "--snapshotter", snapshotter, image.string]
-            _ = try? await runner.result(of: Command("ctr", ["--namespace", "k8s.io", "images", "unmount"] + options))
+            // This lease holds containerd's snapshot, and from 2.2 on its mount. It expires within a day if this fails.
+            // Without `--sync`, the mount could still be there for the next start, which would fail over it.
+            let release = ["--namespace", "k8s.io", "leases", "delete", "--sync", image.string]
+            _ = try? await runner.result(of: Command("ctr", release, timeout: .seconds(30)))
             try await node.remove(image)
         }
         if try await node.status(of: root) != nil { try await node.remove(root) }
