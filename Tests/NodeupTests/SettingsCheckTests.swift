@@ -15,6 +15,7 @@ import Testing
     private let node: FakeNode = {
         var machine = FakeMachine()
         machine.put("", at: "/run/kopslite/lock")
+        machine.put("", at: "/var/lib/kopslite/converged")
         return FakeNode(machine)
     }()
 
@@ -28,6 +29,10 @@ import Testing
         SettingsCheck(node: node) { $0.arguments.contains("--misspelt=1") ? "unknown flag: --misspelt" : nil }
     }
 
+    private var broken: SettingsCheck {
+        SettingsCheck(node: node) { _ in throw Failure(.transient, code: "sandbox-failed", "no runtime") }
+    }
+
     @Test func aRefusalHasTheProgramsWordsAndTheOverride() async throws {
         let refusal = try #require(try await kubelet.run(with("misspelt"), after: former).refusal)
         #expect(refusal.code == TrialCode.refusal && refusal.message.contains("kubelet says: unknown flag: --misspelt"))
@@ -39,12 +44,41 @@ import Testing
     }
 
     @Test func itCountsOnlyIfThePresentSettingsPass() async throws {
-        #expect(try await SettingsCheck(node: node) { _ in "invalid" }.run(with("v"), after: former).refusal == nil)
+        let outcome = try await SettingsCheck(node: node) { _ in "invalid" }.run(with("v"), after: former)
+        #expect(outcome.refusal == nil && outcome.unasked["kubelet"] != nil)
     }
 
-    @Test func aProgramThatCannotBeAskedIsTried() async throws {
-        let broken = SettingsCheck(node: node) { _ in throw Failure(.transient, code: "no-memory", "none") }
-        #expect(try await broken.run(with("misspelt"), after: former).refusal == nil)
+    @Test func aProgramThatCannotBeAskedIsTriedAndHasNotPassed() async throws {
+        let outcome = try await broken.run(with("misspelt"), after: former)
+        #expect(outcome.refusal == nil && outcome.unasked["kubelet"]?.contains("no runtime") == true)
+        #expect(try await kubelet.run(with("misspelt"), after: former).refusal != nil)
+    }
+
+    @Test(arguments: [false, true]) func aRefusalHoldsAtABootWithoutARuntime(isAttended: Bool) async throws {
+        _ = try await kubelet.run(with("misspelt"), after: former)
+        try await node.remove("/run/kopslite")
+        var check = broken
+        check.forgets = isAttended
+        #expect(try await check.run(with("misspelt"), after: former).refusal != nil)
+    }
+
+    @Test func theReportSaysWhoHasAnsweredAboutTheEndOfAnUpgrade() async throws {
+        let emulating = with("emulated-version")
+        var status = AgentStatus(
+            agent: "nodeup",
+            instance: "a",
+            instanceGroup: "a",
+            phase: .converged,
+            started: Date(),
+            updated: Date()
+        )
+        status.finishRefusals = ["kubelet": "locked"]
+        status.note(try await broken.run(emulating, after: emulating), of: 2)
+        #expect(status.unaskedPrograms?["kubelet"] != nil && status.finishAcceptances == nil)
+        #expect(status.finishRefusals == ["kubelet": "locked"])
+        status.note(try await kubelet.run(emulating, after: emulating), of: 3)
+        #expect(status.unaskedPrograms == nil && status.finishAcceptances == ["kubelet"])
+        #expect(status.finishRefusals == nil)
     }
 
     @Test func nobodyIsAskedTwiceOrWithoutAChange() async throws {
