@@ -55,11 +55,33 @@ package struct FatalSettingCheck {
         )
     }
 
+    private var isFinish: Bool { old.emulated != nil && cluster.servedVersion.minor >= old.kubernetes.minor }
+
+    /// A line for each control plane with programs that have not answered whether they start without the emulation.
+    ///
+    /// Silence is no answer: a new machine asks nobody, and older agents do not say whether a program has run.
+    package func unaskedAboutFinish(in repository: ClusterRepository) async throws -> [String] {
+        guard isFinish, let current = try await CurrentConfiguration(of: cluster.name, in: repository) else {
+            return []
+        }
+        let board = try await StatusBoard.read(of: cluster.name, in: repository.store)
+        return cluster.machines.filter { $0.role == .controlPlane }.compactMap { machine in
+            let report = board.report(of: "nodeup", on: machine.name)
+            let flags = current.nodes.values.first { $0.instanceGroup == machine.group }?.flags ?? [:]
+            let names = flags.filter { $0.value["emulated-version"] != nil }.keys.sorted().filter { name in
+                report?.finishRefusals?[name] == nil && report?.finishAcceptances?.contains(name) != true
+            }
+            guard !names.isEmpty else { return nil }
+            let reason = names.compactMap { report?.unaskedPrograms?[$0]?.onOneLine }.first
+            return "\(names.joined(separator: ", ")) on \(machine.name) \(names.count == 1 ? "was" : "were") not asked"
+                + " about the settings without the emulation, and a finished upgrade has no way back"
+                + (reason.map { ": \($0)" } ?? "")
+        }
+    }
+
     /// A refusal counts unless the same update changes a setting that it names.
     package func refuseFinish(in repository: ClusterRepository) async throws {
-        guard old.emulated != nil, cluster.servedVersion.minor >= old.kubernetes.minor,
-            let current = try await CurrentConfiguration(of: cluster.name, in: repository)
-        else { return }
+        guard isFinish, let current = try await CurrentConfiguration(of: cluster.name, in: repository) else { return }
         let board = try await StatusBoard.read(of: cluster.name, in: repository.store)
         let refusals = FinishRefusal.all(of: cluster, on: board).filter { refusal in
             guard let group = cluster.groups.first(where: { $0.metadata.name == refusal.machine.group }) else {

@@ -116,6 +116,13 @@ package struct ClusterUpgrade {
         if !skipsSettingsCheck { try await check.refuseFinish(in: repository) }
     }
 
+    /// The programs of which it is not known whether they start, if some versions finish the published upgrade.
+    func unasked(before new: ClusterVersions, after old: ClusterVersions?) async throws -> [String] {
+        guard let old, old.emulated != nil else { return [] }
+        let cluster = try await declaration.cluster(with: new, channel: location)
+        return try await FatalSettingCheck(cluster: cluster, old: old, retry: "add").unaskedAboutFinish(in: repository)
+    }
+
     /// What the API servers say about the APIs that some versions no longer have.
     func apiUse(before new: ClusterVersions) async -> RemovedAPIUse {
         guard let published, new.kubernetes.minor > published.served.minor else { return RemovedAPIUse() }

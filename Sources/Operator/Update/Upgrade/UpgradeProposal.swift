@@ -142,10 +142,9 @@ extension ClusterUpgrade {
         let isPending = new == old && old != start
         let removed = RemovedSettings.warnings(for: declaration.cluster, in: new.kubernetes, serving: new.served)
         let use = await apiUse(before: new)
-        let warnings: [String] = (removed + use.warnings + RuntimeAge.warnings(for: declaration.cluster, with: new)).map
-        {
-            "warning: \($0)"
-        }
+        let unasked = try await unasked(before: new, after: published)
+        let age = RuntimeAge.warnings(for: declaration.cluster, with: new)
+        let warnings: [String] = (removed + use.warnings + age + unasked).map { "warning: \($0)" }
         var changes: [UpgradeProposal.Change] = selection.patches.compactMap { $0.change }
         for field in fields where field.old != field.new {
             changes.append(

@@ -28,7 +28,7 @@ package struct UpgradeWalk {
     /// Takes the steps; if it fails, planning and running it again goes on from there.
     ///
     /// - Parameters:
-    ///   - progress: Is told of each step before it is taken.
+    ///   - progress: Is told of each step before it is taken, and of the programs that were not asked about it.
     ///   - reconcile: Publishes the specs, and returns when every machine runs them.
     /// - Throws: What `reconcile` throws; ``CommandFailure`` if somebody else changes the versions, or etcd lags.
     package func run(
@@ -59,6 +59,12 @@ package struct UpgradeWalk {
         if steps.isEmpty || (expected == upgrade.start && !isWayBack) { try await take(upgrade.start) }
         for (number, step) in steps.enumerated() {
             progress("Step \(number + 1) of \(steps.count): \(step.summary)")
+            // The plan has said this of the first step.
+            if step.old != upgrade.start {
+                for line in try await upgrade.unasked(before: step.new, after: step.old) {
+                    progress("warning: \(line)")
+                }
+            }
             if step.new.kubernetes.minor > step.old.kubernetes.minor { try await waitForEtcd(of: step.new) }
             try await take(step.new)
         }
@@ -105,6 +111,7 @@ extension ClusterUpgrade {
             RuntimeAge.warnings(for: declaration.cluster, with: path.end)
             + RemovedSettings.warnings(for: declaration.cluster, in: path.end.kubernetes, serving: path.end.served)
             + use.warnings
+        if let first = path.steps.first { warnings += try await unasked(before: first.new, after: start) }
         let patches = Set(PatchRelease.all(for: declaration.cluster, etcd: declaration.versions.etcd).map { $0.title })
         if !patches.isEmpty, location != Channel.disabled.name {
             let titles = patches.sorted().joined(separator: ", ")

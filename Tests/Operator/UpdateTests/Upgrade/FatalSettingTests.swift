@@ -9,6 +9,7 @@ import Testing
 @testable import ClusterState
 @testable import CommandTesting
 @testable import Machines
+@testable import Update
 
 /// What the CLI knows of an upgrade beforehand, and what it advises afterwards.
 @Suite(.tier(.integration)) struct FatalSettingTests {
@@ -88,6 +89,40 @@ import Testing
             "\(upgrade) --finish --yes",
             update
         )
+    }
+
+    @Test(arguments: ["--finish", "--to 1.33.13 --finish"])
+    func finishingNamesTheProgramsThatWereNotAsked(options: String) async throws {
+        let scene = try await UpgradeScene("1.32.4")
+        try await scene.bench.succeed("\(upgrade) --yes", update)
+        try await scene.follow()
+        func notes() async -> String { await scene.bench.run("\(upgrade) \(options)").exited(0).notes }
+        // Such is the report of 0.5.0, whether or not its programs have run.
+        let all = "kube-apiserver, kube-controller-manager, kube-scheduler on \(UpgradeScene.controlPlane)"
+        #expect(await notes().contains("warning: \(all) were not asked"))
+        try await report(in: scene) {
+            $0.finishAcceptances = ["kube-controller-manager", "kube-scheduler"]
+            $0.unaskedPrograms = ["kube-apiserver": "no loader"]
+        }
+        let one = await notes()
+        #expect(
+            one.contains("kube-apiserver on \(UpgradeScene.controlPlane) was not asked") && one.contains("no loader")
+        )
+        let advice = await scene.bench.run("validate cluster \(Self.name)").text
+        #expect(advice.contains("kube-apiserver was not asked about its new settings: no loader"))
+        try await report(in: scene) { $0.finishAcceptances?.append("kube-apiserver") }
+        #expect(await !notes().contains("not asked"))
+    }
+
+    @Test func aWalkNamesThemBeforeItFinishesAnUpgrade() async throws {
+        let scene = try await UpgradeScene("1.32.4")
+        var lines: [String] = []
+        func note(_ line: String) { lines.append(line) }
+        try await scene.walk(to: "1.34.3").run(progress: note) { _ in
+            try await scene.bench.succeed(update)
+            try await scene.follow()
+        }
+        #expect(lines.count { $0.contains("were not asked") } == 1, "\(lines)")
     }
 
     @Test func onlyTheMarkedGenerationSkipsTheSettingsCheck() async throws {
