@@ -75,11 +75,14 @@ settings:
   tunnel:
   version:
 choices:
+  bpfLBAlgorithm: [random, maglev]
+  enablePolicy: [default, always, never]
   enableRemoteNodeIdentity: [true]
   encryptionType: [wireguard]
   etcdManaged: [false]
   identityAllocationMode: [crd]
   ipam: [kubernetes, eni]
+  monitorAggregation: [none, disabled, lowest, low, medium, max, maximum, "0", "1", "2", "3", "4"]
   tunnel: [vxlan, geneve, disabled]
 fixed:
   ipam: {$if: settings.ipam == eni, $then: eni, $else: kubernetes}
