@@ -106,7 +106,7 @@ struct Fixture: Sendable {
 }
 
 /// An API server in memory.
-actor FakeAPI: ControlPlaneAPI {
+actor FakeAPI: ControlPlaneAPI, TrialCluster {
     private(set) var applied: [JSONValue] = []
     private(set) var stored: [String: JSONValue] = [:]
     private var registered: [String: JSONValue] = [:]
@@ -140,6 +140,8 @@ actor FakeAPI: ControlPlaneAPI {
         throw AddonError.permanent("no object here has an installer")
     }
     func hasNodes() -> Bool { false }
+    func items(at path: String, fields: FieldMask) -> [JSONValue] { [] }
+    func text(at path: String) -> String { "" }
 
     func write(_ object: JSONValue, isDryRun: Bool) throws -> JSONValue {
         if refused.contains(object["metadata"]?["name"]?.string ?? "") { throw AddonError.permanent("refused") }

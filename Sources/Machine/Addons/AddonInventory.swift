@@ -14,8 +14,10 @@ package struct AddonInventory: Codable, Sendable, Equatable {
         var owner: String
         /// Each as `apiVersion`, kind, namespace and name, separated by spaces.
         var objects: [String] = []
-        /// That of the add-on as it was last applied whole.
+        /// That of the add-on as it was last applied whole, and had passed its trial if it gets one.
         package var digest: String?
+        /// The change that has not reached all pods; `nil` if there is none.
+        package var trial: AddonTrial?
         /// Why the last attempt has failed.
         package var failure: String?
         /// The declared fields that controllers have taken.

@@ -14,6 +14,9 @@ package struct AddonReconciler: Sendable {
         /// Whether it has failed only because it waits for one of its Deployments to start.
         package var isWaiting = false
         package var health = AddonHealth.unavailable
+        /// Whether an ``AddonTrial`` has decided what was applied, and whether that needs another pass soon.
+        var isOnTrial = false
+        package var isMoving = false
 
         package var name: String { Addon.Origin.split(key).name }
     }
@@ -36,6 +39,8 @@ package struct AddonReconciler: Sendable {
     /// Whether the changes are only found, and not made.
     package var isDryRun = false
     package var secrets: SecretSource?
+    /// Without it, every change is applied as it is declared.
+    package var trials: TrialRun?
     package var now: @Sendable () -> Date = { Date() }
 
     package init(_ set: AddonSet, in cluster: any AddonCluster, clock: any Clock<Duration>) {
@@ -98,6 +103,16 @@ package struct AddonReconciler: Sendable {
         _ pruner: Pruner,
         _ observe: @escaping @Sendable (Event) async -> Void
     ) async throws -> Outcome {
+        let course: TrialRun.Course?
+        do {
+            let time = Int(now().timeIntervalSince1970)
+            course = try await trials?.course(of: addon, recorded: record, at: set.revision, now: time)
+        } catch {
+            try Task.checkCancellation()
+            return Outcome(key: addon.key, failure: .transient("its pods cannot be looked after: \(error)"))
+        }
+        var addon = addon
+        addon.objects = course?.objects ?? addon.objects
         let writer = ObjectWriter(of: addon, for: self)
         let applier = AddonApplier(target: writer, clock: clock, patience: patience)
         var results = try await applier.apply([addon], progress: { await observe(.progress($0)) })
@@ -106,9 +121,10 @@ package struct AddonReconciler: Sendable {
             results = try await applier.apply([addon], progress: { await observe(.progress($0)) })
         }
         var outcome = Outcome(key: addon.key, changes: await writer.changes + removed)
+        (outcome.isOnTrial, outcome.isMoving) = (course != nil, course?.isMoving == true)
         if case .failed(let reason, let isTransient) = results[0].outcome {
             outcome.failure = isTransient ? .transient(reason) : .permanent(reason)
-        } else if !set.isPartial {
+        } else if !set.isPartial, !outcome.isOnTrial {
             await prune(record?.references ?? [], rules: addon.pruneRules, with: pruner, after: writer, into: &outcome)
         }
         outcome.isWaiting = await writer.hasWaited
@@ -185,7 +201,7 @@ package struct AddonReconciler: Sendable {
                 change.fields.map { "\(change.object): \($0)" }
             }
             (record.failure, record.yielded) = (outcome.failure?.description, yielded.isEmpty ? nil : yielded)
-            if outcome.failure == nil, !set.isPartial {
+            if outcome.failure == nil, !set.isPartial, !outcome.isOnTrial {
                 (record.references, record.digest) = (addon?.references ?? [], digests[outcome.key])
             }
             inventory.addons[outcome.key] = addon == nil && outcome.failure == nil ? nil : record

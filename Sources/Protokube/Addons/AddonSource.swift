@@ -27,6 +27,8 @@ struct AddonSource: Sendable {
         var awaitedMinor: Int?
         /// The generation's minor release; `nil` in the copy of an older release.
         var minor: Int?
+        /// `nil` means no.
+        var isUrgent: Bool?
 
         var generation: Int { followed.number }
 
@@ -153,7 +155,8 @@ struct AddonSource: Sendable {
             custom: texts[.custom],
             catalogue: texts[.catalogue],
             index: index,
-            created: generation.manifest.created
+            created: generation.manifest.created,
+            isUrgent: generation.manifest.urgency.map { _ in true }
         )
     }
 

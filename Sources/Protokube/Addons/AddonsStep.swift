@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import Addons
 import Core
+import FoundationEssentials
 import KubeAPI
 import NodeAPI
 
@@ -11,7 +12,7 @@ import NodeAPI
 struct AddonsStep: Step {
     let isEssential: Bool
     private let source: AddonSource
-    private let cluster: any AddonCluster
+    private let cluster: any TrialCluster
     private let clock: any Clock<Duration>
     private let elapsed: @Sendable () -> Duration
     /// Receives the generation that is followed, and why no newer one could be read.
@@ -19,7 +20,10 @@ struct AddonsStep: Step {
     private let schedule = SharedValue<AddonSchedule>()
     private let awaitedMinor = SharedValue<Int>()
     /// The keys of the add-ons that are tried again before the next pass is due.
-    private let failed = SharedValue<[String]>()
+    private let unsettled = SharedValue<[String]>()
+    /// What the store has said about working add-ons, by generation, key and digest, so that going back does not need it.
+    private let working = SharedValue<[String: TrialRun.Working?]>()
+    var now: @Sendable () -> Date = { Date() }
     /// Receives the outcomes of a pass, and the keys of all add-ons.
     var surveys: @Sendable ([AddonReconciler.Outcome], [String]) async -> Void = { _, _ in }
 
@@ -27,12 +31,12 @@ struct AddonsStep: Step {
     var activity: String { isEssential ? "applying add-ons" : "applying custom add-ons" }
     let patience: Duration = .seconds(300)
     /// How soon a new generation is noticed; the schedule decides whether anything is applied.
-    let cadence: Duration = .seconds(10)
+    var cadence: Duration { .seconds(unsettled.value?.isEmpty == false ? 5 : 10) }
 
     init(
         isEssential: Bool,
         source: AddonSource,
-        cluster: any AddonCluster,
+        cluster: any TrialCluster,
         clock: any Clock<Duration>,
         follows: @escaping @Sendable (Int, Failure?) async -> Void = { _, _ in }
     ) {
@@ -51,11 +55,15 @@ struct AddonsStep: Step {
         if published.awaitedMinor != awaitedMinor.value { schedule.value = nil }
         awaitedMinor.value = published.awaitedMinor
         var next = schedule.value ?? AddonSchedule()
-        let (isDue, again) = (next.isDue(at: elapsed(), generation: published.generation), failed.value ?? [])
+        let (isDue, again) = (next.isDue(at: elapsed(), generation: published.generation), unsettled.value ?? [])
         guard isDue || !again.isEmpty else { return }
         let set = try published.addonSet()
         var reconciler = AddonReconciler(set, in: cluster, clock: clock)
         reconciler.secrets = try await source.secrets()
+        reconciler.now = now
+        reconciler.trials = TrialRun(in: cluster, isUrgent: published.isUrgent == true) { key, digest in
+            try await working(key, digest: digest, before: published)
+        }
         // Waiting for a kind that may never be served would hold up all other steps; the pipeline retries instead.
         reconciler.patience = isEssential ? .seconds(5) : .zero
         let isMine = { (key: String) in
@@ -67,13 +75,23 @@ struct AddonsStep: Step {
             await tell(observer, of: $0)
         }
         await surveys(outcomes, set.addons.map(\.key))
-        failed.value = outcomes.filter { $0.failure != nil }.map(\.key)
+        unsettled.value = outcomes.filter { $0.failure != nil || $0.isMoving }.map(\.key)
         // A pass that could not be recorded is repeated whole.
-        if isDue, failed.value?.contains(AddonInventory.reference.name) != true {
+        if isDue, unsettled.value?.contains(AddonInventory.reference.name) != true {
             next.finished(at: elapsed(), generation: published.generation, succeeded: true)
         }
         schedule.value = next
         if let failure = failure(of: outcomes, among: set.addons.count { isMine($0.key) }) { throw failure }
+    }
+
+    private func working(_ key: String, digest: String, before set: AddonSource.Set) async throws -> TrialRun.Working? {
+        let generation = "\(set.generation) "
+        var known = (working.value ?? [:]).filter { $0.key.hasPrefix(generation) }
+        if let found = known[generation + key + digest] { return found }
+        let found = try await source.working(key, digest: digest, before: set)
+        known.updateValue(found, forKey: generation + key + digest)
+        working.value = known
+        return found
     }
 
     private func published() async throws -> AddonSource.Set? {
