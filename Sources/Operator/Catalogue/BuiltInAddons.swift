@@ -36,7 +36,7 @@ extension Catalogue {
                 )
             }
             let objects = documents.compactMap(interpolator.filled)
-            let patched = try spec.override(of: name)?.patching(objects, parse: parse) ?? objects
+            let patched = try spec.override(of: name)?.customising(objects, parse: parse) ?? objects
             var addon = Addon(
                 name: name,
                 objects: ManifestImages.rewriting(patched.flatMap(proxies.objects), by: ImageRewrite(spec))

@@ -124,7 +124,7 @@ package struct CatalogueAddon: Sendable {
                 to: objects
             )
         }
-        return try override?.patching(objects, parse: parse) ?? objects
+        return try override?.customising(objects, parse: parse) ?? objects
     }
 
     /// Puts objects into a namespace, along with the references to their service accounts, as kustomize does.

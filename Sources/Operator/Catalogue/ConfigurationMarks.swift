@@ -18,6 +18,8 @@ package struct ConfigurationMarks {
 
     /// An add-on as it has to be published after an earlier generation of it.
     package func applied(to addon: Addon, after earlier: Addon) throws -> Addon {
+        // A revert brings the copies of its generation along.
+        let (copied, addon, earlier) = (earlier.copied, addon.withoutCopies, earlier.withoutCopies)
         let (before, after) = (Self.configMaps(of: earlier), Self.configMaps(of: addon))
         var result = addon
         for (index, object) in addon.objects.enumerated() {
@@ -27,7 +29,7 @@ package struct ConfigurationMarks {
             // A ConfigMap that has left the add-on may stay in the cluster, and is deleted last if it does not.
             let read: [String] = workload.configMaps.map(\.identity).filter { identity in
                 guard let map = after[identity] else { return false }
-                return !isReloaded(map, after: before[identity], in: addon)
+                return !isReloaded(map, in: addon)
             }
             let contents: [JSONValue] = read.map { Self.contents(of: after[$0]) }
             let former: [JSONValue] = read.map { Self.contents(of: before[$0]) }
@@ -39,21 +41,29 @@ package struct ConfigurationMarks {
             // The pods may have reloaded something else since they have got this very mark.
             result.objects[index] = workload.marked(digest == old.mark ? digest.utf8.sha256 : digest)
         }
+        return try copying(in: result, after: before, copied: copied)
+    }
+
+    /// Gives the new pods a copy of each ConfigMap from its first change on, so that the old pods keep theirs.
+    private func copying(in addon: Addon, after before: [String: JSONValue], copied: Set<String>) throws -> Addon {
+        guard addon.takesCopies else { return addon }
+        var result = addon
+        for (identity, map) in Self.configMaps(of: addon).sorted(by: { $0.key < $1.key }) {
+            let readers = addon.objects.filter { Workload($0)?.configMaps.contains { $0.identity == identity } == true }
+            guard !readers.isEmpty, let old = before[identity], !isReloaded(map, in: addon) else { continue }
+            let contents = Self.contents(of: map)
+            // Nobody waits for the old pods of other workloads, which would lose their copy.
+            let isCopied =
+                contents == Self.contents(of: old) ? copied.contains(map.objectName) : readers.allSatisfy(Addon.isPaced)
+            if isCopied { result = result.copying(map, digest: try contents.encoded(pretty: false).sha256) }
+        }
         return result
     }
 
-    private func isReloaded(_ map: JSONValue, after old: JSONValue?, in addon: Addon) -> Bool {
+    private func isReloaded(_ map: JSONValue, in addon: Addon) -> Bool {
         if map.member(at: "metadata.annotations")?[Self.exemption]?.string == "true" { return true }
-        switch addon.origin {
-        case .catalogue:
-            return catalogue.entries.contains { $0.name == addon.name && $0.reloads.contains(map.objectName) }
-        case .builtIn:
-            // The Corefile that runs decides, and the operator's own may lack that plugin.
-            let text: String? = old?.member(at: "data.Corefile")?.string
-            return text.map(Corefile.init)?.has("reload") == true
-        case .custom, .channel:
-            return false
-        }
+        return addon.origin == .catalogue
+            && catalogue.entries.contains { $0.name == addon.name && $0.reloads.contains(map.objectName) }
     }
 
     /// By their identities.

@@ -6,10 +6,8 @@ import KubeAPI
 
 /// An object of an add-on whose controller replaces its pods when their template changes.
 package struct Workload {
-    private static let markName = "kopslite.io/configuration"
+    private static let markName = Addon.markAnnotation
     private static let kinds: Set<String> = ["DaemonSet", "Deployment", "StatefulSet"]
-    /// The members of volumes, of `envFrom` and of `env` that name a ConfigMap.
-    private static let sources: Set<String> = ["configMap", "configMapRef", "configMapKeyRef"]
 
     let reference: ObjectReference
     private let object: JSONValue
@@ -73,7 +71,7 @@ package struct Workload {
         var names: [String] = []
         for element in value.array ?? [] { names += configMapNames(in: element) }
         for (key, member) in value.object ?? [:] {
-            if sources.contains(key), let name = member["name"]?.string { names.append(name) }
+            if Addon.configMapSources.contains(key), let name = member["name"]?.string { names.append(name) }
             names += configMapNames(in: member)
         }
         return names

@@ -35,7 +35,7 @@ struct ConfigurationMarkTests {
         Workload.restarts(from: old.objects, to: try marks.applied(to: new, after: old).objects)
     }
 
-    /// Every history of four updates among three texts; the built-in add-on follows a change by itself from the last of them.
+    /// Every history of four updates among three texts; a Corefile with `reload` is no exception.
     @Test(arguments: [false, true]) func podsRestartExactlyWhenTheyWouldMissAChange(isBuiltIn: Bool) throws {
         let texts = [". {\n log\n}", ". {\n cache\n}", ". {\n reload\n}"]
         for history in 0..<81 {
@@ -47,7 +47,7 @@ struct ConfigurationMarkTests {
                 var rendered = addon(text, pod: pod)
                 if isBuiltIn { rendered.origin = .builtIn }
                 let next = try marks.applied(to: rendered, after: published)
-                let isMissed = text != current && !(isBuiltIn && current == texts[2])
+                let isMissed = text != current
                 #expect((next.objects[1] != published.objects[1]) == isMissed, "history \(history)")
                 #expect(Workload.restarts(from: published.objects, to: next.objects).count == (isMissed ? 1 : 0))
                 published = next
@@ -65,6 +65,41 @@ struct ConfigurationMarkTests {
             let old = addon("old", pod: Self.readers[0], metadata: metadata)
             let new = addon("new", pod: Self.readers[0], metadata: metadata)
             #expect(try restarts(from: old, to: new) == [])
+        }
+    }
+
+    private func carrier(_ text: String, pod: JSONValue, name: String = "flannel") -> Addon {
+        var addon = addon(text, pod: pod)
+        (addon.name, addon.origin) = (name, .catalogue)
+        return addon
+    }
+
+    @Test(arguments: readers.indices) func newPodsOfACarrierReadACopyFromTheFirstChangeOn(reader: Int) throws {
+        let (old, new) = (carrier("old", pod: Self.readers[reader]), carrier("new", pod: Self.readers[reader]))
+        #expect(try marks.applied(to: old, after: old) == old)
+        let changed = try marks.applied(to: new, after: old)
+        let copy = try #require(changed.objects.last)
+        #expect(changed.objects[0] == new.objects[0] && copy["data"] == new.objects[0]["data"])
+        #expect(
+            copy.objectName.hasPrefix("a-") && Workload(changed.objects[1])?.configMaps.map(\.name) == [copy.objectName]
+        )
+        #expect(try marks.applied(to: new, after: changed) == changed, "it is rendered again")
+        let later = try marks.applied(to: old, after: changed)
+        #expect(later.objects.count == 3 && later.objects[2].objectName != copy.objectName)
+        #expect(try marks.applied(to: changed, after: later) == changed, "a revert")
+    }
+
+    @Test func noCopyIsMadeForCiliumOrForPodsThatDoNotRoll() throws {
+        let pod = Self.readers[0]
+        let cilium = try marks.applied(to: carrier("new", pod: pod, name: "cilium"), after: carrier("old", pod: pod))
+        var new = carrier("new", pod: pod)
+        new.objects[1]["spec"]?["updateStrategy"] = ["type": "OnDelete"]
+        #expect(try cilium.copied.isEmpty && marks.applied(to: new, after: carrier("old", pod: pod)).copied.isEmpty)
+    }
+
+    @Test func everyPodNetworkIsACarrier() {
+        for entry in Catalogue.standard.entries where entry.isPodNetwork {
+            #expect(carrier("", pod: [:], name: entry.name).isCarrier, "\(entry.name)")
         }
     }
 

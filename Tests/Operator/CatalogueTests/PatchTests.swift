@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Addons
 import ClusterAPI
 import Core
 import NodeTesting
@@ -10,6 +11,23 @@ import Testing
 struct PatchTests {
     private static func yaml(_ text: String) -> JSONValue {
         (try? YamlDocument.manifest("value: \(text)", file: "test"))?.first?["value"] ?? .null
+    }
+
+    @Test func aStrategyThatTheOperatorHasChosenIsMarked() throws {
+        let objects = [("DaemonSet", "cilium"), ("Deployment", "cilium-operator")].map {
+            Self.yaml("{apiVersion: apps/v1, kind: \($0), metadata: {name: \($1)}, spec: {}}")
+        }
+        func paced(values: String = "{}", patch: String = "{minReadySeconds: 1}") throws -> [Bool] {
+            var override = AddonOverride()
+            (override.name, override.values) = ("cilium", Self.yaml(values))
+            override.patches = [Self.yaml("{target: {kind: DaemonSet}, patch: {spec: \(patch)}}")]
+            return try override.customising(objects, parse: YamlDocument.manifest).map(Addon.isPaced)
+        }
+        let strategy = "{updateStrategy: {rollingUpdate: {maxUnavailable: 3}}}"
+        #expect(try paced() == [true, true])
+        #expect(try paced(patch: strategy) == [false, true])
+        #expect(try paced(values: strategy) == [false, true])
+        #expect(try paced(values: "{operator: \(strategy)}") == [true, false])
     }
 
     private func patched(_ patch: String) throws -> JSONValue? {

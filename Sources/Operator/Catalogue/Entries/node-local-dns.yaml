@@ -6,7 +6,6 @@ releases:
 source: https://raw.githubusercontent.com/kubernetes/cloud-provider-gcp/5efae2d228b66db5478bee2fba8a3dccd18c8a5b/cluster/addons/dns/nodelocaldns
 files:
   nodelocaldns.yaml: 65674bc450e3a4d5348b09e7f3af91c5f0d826b8d2a90ed17d04f8ed5f56312e
-reloads: [node-local-dns]
 settings:
   cpuRequest:
   enabled:

@@ -66,7 +66,7 @@ struct RestartedPodsTests {
         #expect(reverted != running && reverted["metadata"]?.object != nil)
     }
 
-    @Test func aBuiltInAddonKeepsItsMarkAndCoreDNSNeedsNone() async throws {
+    @Test func aBuiltInAddonKeepsItsMarkAndItsCopy() async throws {
         let bench = try await declared()
         try await bench.succeed(Self.update)
         let dns = try await template(of: "kube-dns", in: bench)
@@ -78,7 +78,9 @@ struct RestartedPodsTests {
         #expect(plan.contains("kopslite.io/configuration") && plan.contains("Corefile"), "\(plan)")
         try await bench.succeed(Self.update)
         let later = try await template(of: "kube-dns", in: bench)
-        #expect(later == dns)
+        #expect(plan.contains("the pods of Deployment kube-system/coredns restart"), "\(plan)")
+        let maps = [dns, later].map { $0.member(at: "spec.volumes")?[0]?.member(at: "configMap.name")?.string ?? "" }
+        #expect(maps[0] == "coredns" && maps[1].hasPrefix("coredns-"))
         let again = try await bench.succeed(Self.preview)
         #expect(!again.contains("addons/"), "\(again)")
     }
