@@ -33,6 +33,7 @@ struct ClusterObservation: Sendable {
     var workloads: SystemWorkloads?
     /// The add-ons; `nil` if the cluster has only the built-in ones, or the API server could not be asked.
     var addons: AddonSurvey?
+    var addonChanges = AddonChanges()
     /// The reads that have failed.
     var unchecked: [ValidationReport.Problem] = []
     /// What the cluster has been asked for, but does not provide.
@@ -225,7 +226,11 @@ struct ClusterObservation: Sendable {
         if nodes != nil {
             staleStatuses = try await unchecked.checking("the endpoints of Services", stale.problems) ?? []
         }
-        guard let current, current.manifest.objects[AddonIndex.objectName] != nil else { return }
+        guard let current else { return }
+        do { addonChanges = try await AddonChanges(of: current, in: api, cluster: cluster) } catch {
+            try unchecked.note("the changes of add-ons", error)
+        }
+        guard current.manifest.objects[AddonIndex.objectName] != nil else { return }
         addons = try await unchecked.checking("the add-ons") { try await AddonSurvey(of: current, in: api) }
     }
 

@@ -45,7 +45,7 @@ struct ClusterValidation {
         let lost = observation.storeFaults.map { reason in
             ValidationReport.Problem(kind: "Store", name: cluster.name, message: reason)
         }
-        var problems = observation.blockers.problems
+        var problems = observation.addonChanges.failed + observation.blockers.problems
         problems +=
             apiProblems() + groupProblems() + machineProblems() + nodeProblems() + strangeNodes() + agentProblems()
             + generationProblems() + podProblems() + etcdProblems() + backupProblems() + lost
@@ -53,7 +53,7 @@ struct ClusterValidation {
         problems += observation.staleStatuses + observation.unchecked
         problems += observation.addons?.findings(ofRequired: true) ?? []
         // Whatever else is wrong says more.
-        let unfinished = problems.isEmpty ? unfinishedMachines() : []
+        let unfinished = problems.isEmpty ? unfinishedMachines() + observation.addonChanges.unfinished : []
         var warnings =
             agentWarnings() + generationWarnings() + versionWarnings(isFailing: !(problems + unfinished).isEmpty)
             + runtimeWarnings() + takeoverWarnings()

@@ -46,7 +46,8 @@ extension ValidationReport {
                 try await world.clock.sleep(for: interval)
                 continue
             }
-            guard report.mayImprove, left > .zero else {
+            // The pods of a change that has been stopped would look like something that may improve.
+            guard report.mayImprove, observation.addonChanges.failed.isEmpty, left > .zero else {
                 let findings = try await StoreAudit(of: cluster, in: repository, isWhole: checksWholeStore)
                     .findings(beside: observation)
                 report.problems += findings.problems.map {

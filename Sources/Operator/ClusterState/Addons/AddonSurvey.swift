@@ -13,7 +13,7 @@ package struct AddonSurvey: Sendable {
         case unhealthy
         /// No control plane has applied it yet.
         case pending
-        /// The API server has refused one of its objects.
+        /// The API server has refused one of its objects, or its change has failed in a pod.
         case failed
         /// It is left to the operator.
         case unmanaged
@@ -72,6 +72,9 @@ package struct AddonSurvey: Sendable {
                 row.state =
                     record?.failure != nil ? .failed : !isApplied ? .pending : problems.isEmpty ? .healthy : .unhealthy
                 row.details = (record?.failure.map { [$0] } ?? (isApplied ? problems : [])) + (record?.yielded ?? [])
+                if let trial = record?.trial, trial.digest == addon.digest, let verdict = trial.verdict {
+                    (row.state, row.details) = (.failed, ["its change \(verdict.summary)"])
+                }
             }
             rows.append(row)
         }
