@@ -92,7 +92,12 @@ struct GenerationRun {
         seen.isEstablished = isEstablished
         seen.isAttended = isAttended
         seen.isUnconfirmed = try await trial.upgrade.isUnconfirmed()
-        seen.wayBack = fallback.map { $0.rollback.map { .taken(from: $0.generation) } ?? .open } ?? .absent
+        seen.wayBack = fallback == nil ? .absent : .open
+        if let rollback = fallback?.rollback {
+            seen.wayBack = .taken(from: rollback.generation, isOver: rollback.isFinished || rollback.failure != nil)
+        }
+        // What an unfinished or failed change has broken must not excuse the next one, which may still contain it.
+        let mayLookAgain = await trial.gate.site.note().failure == nil && fallback?.isConcluded == true
         var admitted = GenerationAdmission.Outcome(
             verdict: .proceeds(.free),
             inputs: loaded.inputs,
@@ -106,18 +111,30 @@ struct GenerationRun {
             if admitted.obstacle == nil { try await keepBehindControlPlanes(&admitted) }
         }
         guard !watch.hasNewer else { return RunResult(successor: watch.successor) }
+        if RunStep.next(seen) == .forgetWayBack {
+            try await node.remove(Fallback.path)
+            (fallback, seen.wayBack) = (nil, .absent)
+        }
         let step = RunStep.next(seen)
+        let isChange = admitted.verdict != .proceeds(.free) && admitted.obstacle == nil
         if step != .stayBack { try await begin(admitted) }
         let urgent = UrgentWait(gate: trial.gate, node: node, clock: trial.clock, watch: watch)
         var result = try await urgent.accompany {
-            if step == .beginTrial, let former { fallback = try await trial.fallback(to: former, stage: loader.stage) }
+            if step == .beginTrial || step == .continueTrial && isChange && mayLookAgain, let former {
+                fallback = try await trial.fallback(
+                    to: former,
+                    before: admitted.inputs,
+                    stage: loader.stage,
+                    or: fallback
+                )
+            }
+            if isChange { fallback?.isConcluded = nil }
             guard let fallback, step != .apply else { return try await apply(admitted, beside: fallback, by: trial) }
             if step == .stayBack { return try await trial.rollBack(admitted.inputs, to: fallback) }
             let isCurrent = admitted.obstacle == nil && run.request.expected == nil
             return try await trial.run(
                 admitted.inputs,
-                keeping: admitted.verdict == .proceeds(.free) || admitted.obstacle != nil
-                    ? fallback : fallback.reopened,
+                keeping: fallback,
                 areCurrent: seen.isUnconfirmed ? seen.hasReadStore : isCurrent
             )
         }
@@ -232,8 +249,10 @@ struct GenerationRun {
     ) async throws -> RunResult {
         var result = result
         let inputs = admitted.inputs
-        if admitted.isFault, result.failure == nil {
-            result.failure = admitted.obstacle
+        if admitted.isFault, var obstacle = admitted.obstacle {
+            // A task that keeps failing must not hide why the machine stays behind.
+            if let other = result.failure { obstacle.message += "; besides, a task fails: \(other.chain)" }
+            result.failure = obstacle
             result.activity = "stopped"
         }
         result.warning = admitted.obstacle ?? result.warning
@@ -272,7 +291,6 @@ struct GenerationRun {
                 on: inputs.boot,
                 advice: advice
             )
-            try await ImageCheck(node: trial.node).verifyRest(for: inputs.config)
         } else if isAttended, try await !trial.node.isInMachineNetwork() {
             Console.error("nodeup: warning: from another network namespace, it cannot check whether the machine works")
         } else if isAttended {
@@ -281,5 +299,7 @@ struct GenerationRun {
             result.health = diagnosis.report
             result.isUndecided = !diagnosis.pending.isEmpty
         }
+        // Also if its kubelet has registered during a first run that failed.
+        if await !trial.reporter.hasWorked { try await ImageCheck(node: trial.node).verifyRest(for: inputs.config) }
     }
 }

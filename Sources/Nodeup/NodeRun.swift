@@ -48,7 +48,13 @@ struct NodeRun {
         if try await NodeupUpgrade(node: node).due(for: outcome.inputs.config) != nil {
             Console.error("nodeup: besides these tasks, it will replace itself with the generation's nodeup")
         }
-        let tasks = try NodeGraph.tasks(for: outcome.inputs)
+        return try await Self.plan(outcome.inputs, request, on: node)
+    }
+
+    /// What a run with some inputs would change.
+    static func plan(_ inputs: NodeInputs, _ request: ListRun.Request, on node: any NodeWriter) async throws -> Plan {
+        let boot = inputs.boot
+        let tasks = try NodeGraph.tasks(for: inputs)
         return try await InputsRun.list(tasks, of: boot, undoing: UndoRecord.read(on: node), on: node).plan(request)
     }
 

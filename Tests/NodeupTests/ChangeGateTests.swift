@@ -137,6 +137,14 @@ struct ChangeGateTests {
         #expect(api.trial(of: "b")?.phase == .withdrawn)
     }
 
+    @Test func aRevertEndsAFailureWithoutATrial() async throws {
+        let a = try await machine("a")
+        try await finish(a, .failed, new)
+        #expect(try await decision(a, old) == "proceeds")
+        #expect(try await a.settle() == nil)
+        #expect(api.trial(of: "a")?.phase == .withdrawn)
+    }
+
     @Test func aMachineThatCannotDownloadAsksForNothing() async throws {
         #expect(try await decision(machine("a"), new, downloads: false) == "unprepared")
         #expect(api.trial(of: "a") == nil)

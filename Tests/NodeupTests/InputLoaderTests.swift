@@ -3,6 +3,7 @@ import ClusterAPI
 import Core
 import FoundationEssentials
 import NodeBuilders
+import NodeOS
 import NodeTesting
 import PKI
 import StateStore
@@ -229,6 +230,19 @@ import Testing
             #expect(outcome.obstacle != nil)
             #expect(outcome.inputs == plain)
         }
+    }
+
+    @Test(arguments: ["pods/1b4e28ba-2fa1-11d2-883f-0016d3cca427/etc-hosts", "pki/kubelet-server-current.pem"])
+    func aMachineIsNewOnlyUntilItsKubeletHasRegistered(trace: String) async throws {
+        let node = try await Fixture().node
+        await node.change { $0.put("", at: "/var/lib/kubelet/pods/1b4e28ba2fa111d2883f0016d3cca427/etc-hosts") }
+        #expect(try await NodeStage(on: node) == .new, "a static pod needs no API")
+        await node.change { $0.put("", at: FilePath("/var/lib/kubelet/\(trace)")) }
+        #expect(try await NodeStage(on: node) == .serving)
+        try await node.changeUnit("kubelet.service", .stop)
+        #expect(try await NodeStage(on: node) == .booted)
+        try await NodeStage.noteConverged(on: node)
+        #expect(try await NodeStage(on: node) == .serving)
     }
 
     @Test func aMachineKnowsWhetherItsPodsRun() async throws {

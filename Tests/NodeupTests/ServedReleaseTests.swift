@@ -38,6 +38,7 @@ import Testing
         #expect(held.kubernetesVersion == "1.30.3" && held.assets["kubelet"]?.sha256 == "1.30.3")
         #expect(held.nodeLabels["team"] == "c", "all else is current")
         #expect(DisruptiveChange(from: held, to: fresh.config) != nil, "it counts as outdated")
+        #expect(try #require(behind).settingsGeneration < fresh.followed.number)
     }
 
     @Test func aNewGroupGetsItFromAnotherGroupOfWorkers() async throws {

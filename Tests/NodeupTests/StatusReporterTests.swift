@@ -24,6 +24,18 @@ import Testing
         try AgentStatus(parsing: try await fixture.node.read(StatusReporter.journal)).failure?.code
     }
 
+    @Test func aGenerationThatHasOnlyBeenReadHasNotWorked() async throws {
+        let fixture = try await Fixture()
+        var inputs = fixture.inputs
+        inputs.keptGeneration = 3
+        let run = await reporter(fixture)
+        await run.enter(.converging, "planning", inputs: inputs)
+        await run.end(.converged, "done", failure: nil, health: HealthReport(.passed))
+        _ = await reporter(fixture)
+        let status = try AgentStatus(parsing: try await fixture.node.read(StatusReporter.journal))
+        #expect(status.generation == 4 && status.settingsGeneration == 3 && status.workingGenerations == [3])
+    }
+
     @Test(arguments: [AgentPhase.failed, AgentPhase.converged])
     func anErrorStaysUntilThereIsAnotherOrTheMachineHasConverged(ending: AgentPhase) async throws {
         let fixture = try await Fixture()

@@ -36,6 +36,11 @@ package struct NodeInputs: Codable, Sendable, Equatable {
     package var urgency: Urgency?
     /// Whether the generation is applied without asking the programs first; `nil` means no.
     package var skipsPreflight: Bool?
+    /// The earlier generation whose settings or release ``config`` has kept; `nil` if all of it is from ``followed``.
+    package var keptGeneration: Int?
+
+    /// The generation whose settings these are.
+    package var settingsGeneration: Int { keptGeneration ?? followed.number }
 
     package static let path: FilePath = "/var/lib/kopslite/inputs.json"
     /// The directory of the downloaded assets, each named by its SHA-256.

@@ -31,6 +31,7 @@ struct ServedRelease {
             guard let former = try await worker(in: generation), former.minor == served else { continue }
             var inputs = fresh
             inputs.config = fresh.config.takingRelease(of: former)
+            inputs.keptGeneration = generation.number
             if inputs.lock != nil, former.assetsSealed {
                 let known = Set(fresh.lock?.assets.map(\.sha256) ?? [])
                 inputs.lock?.assets += try await AssetLock(of: generation).assets.filter { !known.contains($0.sha256) }

@@ -15,10 +15,8 @@ struct Fallback: Codable, Sendable {
     /// A generation that has failed on this machine.
     struct Rollback: Codable {
         var generation: Int
-        /// The digest of its settings, without which a nodeup of 0.5.0 takes the file for damaged.
+        /// The digest of its settings, keys and agents.
         var settings: String
-        /// The digest that also covers its keys and agents; `nil` from older releases.
-        var change: String?
         /// Whether it has other agents; `nil` means no.
         var changesAgents: Bool?
         var cause: AgentFailure
@@ -30,19 +28,22 @@ struct Fallback: Codable, Sendable {
 
     static let path: FilePath = "/var/lib/kopslite/fallback.json"
 
+    /// The generation whose settings these are.
     let generation: Int
     let config: NodeConfig
     private let lock: AssetLock?
     /// The secrets that these settings name, since the store keeps only the newest; `nil` from older releases.
     private let secrets: [String: [UInt8]]?
-    /// The tasks that failed before the change; `nil` from older releases.
+    /// The tasks that were not as declared before the change; `nil` from older releases.
     var earlierFailures: [String]?
+    /// Those among them whose failure speaks neither for nor against the change.
+    var doubtfulFailures: [String]?
     /// Those that the former nodeup has left to its successor.
     var inheritedFailures: [String]?
     /// Whether other machines have been told that the trial is over, although it has not passed; `nil` means no.
     var isConcluded: Bool?
     /// The subjects of the symptoms that the machine had before the change, which is not to blame for them.
-    let earlierSymptoms: [String]
+    var earlierSymptoms: [String]
     /// The links of a control plane that worked before the change.
     var links: [ControlPlaneProbe.Link]?
     /// When the protokube had started that worked before the change; `nil` if none did.
@@ -50,7 +51,7 @@ struct Fallback: Codable, Sendable {
     var rollback: Rollback?
 
     init(to inputs: NodeInputs, earlierSymptoms: [String]) {
-        generation = inputs.followed.number
+        generation = inputs.settingsGeneration
         config = inputs.config
         lock = inputs.lock
         secrets = inputs.secrets.filter { inputs.config.revocableSecrets.contains($0.key) }
@@ -59,13 +60,6 @@ struct Fallback: Codable, Sendable {
 
     /// Whether the machine is on trial, so that others wait for it.
     var isRunning: Bool { rollback == nil && isConcluded != true }
-
-    /// The same way back for the trial of a newer generation.
-    var reopened: Self {
-        var fallback = self
-        fallback.isConcluded = nil
-        return fallback
-    }
 
     static func read(on node: any NodeReader) async throws -> Self? {
         guard let bytes = try await node.record(at: path) else { return nil }
@@ -90,6 +84,7 @@ struct Fallback: Codable, Sendable {
     /// The same inputs with these settings.
     func restored(in inputs: NodeInputs) -> NodeInputs {
         var restored = inputs.goingBack(to: config, secrets: secrets ?? inputs.secrets)
+        restored.keptGeneration = generation == inputs.followed.number ? nil : generation
         let known = Set(inputs.lock?.assets.map(\.sha256) ?? [])
         restored.lock?.assets += (lock?.assets ?? []).filter { !known.contains($0.sha256) }
         return restored

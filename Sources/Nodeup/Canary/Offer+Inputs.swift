@@ -20,6 +20,7 @@ extension Offer {
         if fresh.config.role == .controlPlane, fresh.config.kubeletSigner != former.config.kubeletSigner {
             request.precedesWorkers = true
         }
+        request.settingsGeneration = former.settingsGeneration
         urgency = fresh.urgency
         isNew = fresh.followed.manifest != former.followed.manifest
         additions = new.entries.subtracting(old.entries)

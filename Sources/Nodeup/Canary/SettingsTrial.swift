@@ -40,20 +40,28 @@ struct SettingsTrial {
     /// The failures of tasks that a service causes which does not stay up.
     static let serviceFailures = ["unit-failed", "unit-timeout", "unit-ended", "runtime-down", "image-store-failed"]
 
-    /// What to go back to; a machine that has just booted has no symptoms yet that could be told from its start.
-    func fallback(to sealed: NodeInputs, stage: NodeStage) async throws -> Fallback {
-        var fallback = Fallback(to: sealed, earlierSymptoms: try await symptoms(of: sealed, at: stage))
-        fallback.earlierFailures = try await FailedTasks.read(on: node)
+    /// What to go back to, unless that is `kept`, with what a look at the machine finds just before a change.
+    func fallback(
+        to sealed: NodeInputs,
+        before next: NodeInputs,
+        stage: NodeStage,
+        or kept: Fallback? = nil
+    ) async throws -> Fallback {
+        var fallback = kept ?? Fallback(to: sealed, earlierSymptoms: [])
+        fallback.earlierSymptoms = try await symptoms(of: sealed, at: stage)
+        let tasks = try await TaskLook(at: sealed, before: next, stage: stage, on: node)
+        (fallback.earlierFailures, fallback.doubtfulFailures) = (tasks.unsettled, tasks.doubtful)
         fallback.links = try await reachability.links(sealed).filter(\.value).map(\.key)
-        if stage == .serving { fallback.protokubeStart = try await ProtokubeProbe.start(on: node) }
+        fallback.protokubeStart = stage == .serving ? try await ProtokubeProbe.start(on: node) : nil
         return fallback
     }
 
+    /// A machine that has just booted has no symptoms yet that could be told from its start.
     private func symptoms(of sealed: NodeInputs, at stage: NodeStage) async throws -> [String] {
         guard stage == .serving else { return [Subject.readiness] + (await gate.reachesAPI() ? [] : [Subject.api]) }
         var check = HealthCheck(try context(sealed), scope: .node)
         // One exit just before the change must not excuse all later ones.
-        let diagnosis = try await check.settle(on: node, clock: clock) { diagnosis in
+        let diagnosis = try await check.settle(on: nil, clock: clock) { diagnosis in
             !diagnosis.pending.contains { $0.concernsSettings && !Subject.all.contains($0.subject) }
         }
         var subjects = diagnosis.symptoms.map(\.subject)
@@ -67,14 +75,15 @@ struct SettingsTrial {
     /// Tries some inputs; nodeup itself is only upgraded, or confirmed, if they are those of the current generation.
     func run(_ inputs: NodeInputs, keeping fallback: Fallback, areCurrent: Bool = true) async throws -> RunResult {
         var fallback = fallback
-        if fallback.rollback?.isFinished == true { fallback.earlierFailures = try await FailedTasks.read(on: node) }
         fallback.rollback = nil
         try await fallback.write(on: node)
         await reporter.note(fallback)
         var cause = try await upgrade.takeFailure(for: inputs.config)
         var seen = TrialObservation()
         seen.hasReadStore = areCurrent
-        seen.isSuspect = try await gate.site.note().suspect == TrialSettings(inputs.config).digest
+        let change = try TrialSettings(inputs.config).digest
+        seen.isSuspect = await gate.site.note().suspect == change
+        seen.isWayBack = try TrialSettings(fallback.config).digest == change
         seen.nodeup = try await nodeup(for: inputs, isOverdue: cause != nil)
         var result = RunResult()
         while true {
@@ -89,7 +98,7 @@ struct SettingsTrial {
                 result = attempt.result
                 seen.comparison = attempt.outcome
             case .postpone(let isSuspect):
-                if isSuspect { try await gate.suspect(TrialSettings(inputs.config).digest) }
+                if isSuspect { try await gate.suspect(change) }
                 try await node.remove(Fallback.path)
                 result.warning = waiting(inputs, "has gone back, and will try again, because \(cause?.chain ?? "")")
                 return result
@@ -155,7 +164,7 @@ struct SettingsTrial {
             result.warning = waiting(inputs, "has not been seen to work with its new settings: \(reason)")
         }
         result.standing = phase == .passed ? .passed : phase == .failed ? .failed : .pending
-        if let error = try await gate.finish(request(phase, of: inputs)) {
+        if let error = try await gate.finish(Trial(phase, of: inputs, since: gate.admission.turn.now())) {
             result.warning = unannounced(error, in: inputs)
         }
         return result
@@ -165,20 +174,14 @@ struct SettingsTrial {
     {
         var fallback = fallback
         let agents = [fallback.config, inputs.config].map { [$0.ownNodeup?.sha256, $0.assets["protokube"]?.sha256] }
-        let change = try TrialSettings(inputs.config).digest
         fallback.rollback = .init(
             generation: inputs.followed.number,
-            settings: change,
-            change: change,
+            settings: try TrialSettings(inputs.config).digest,
             changesAgents: agents[0] == agents[1] ? nil : true,
             cause: AgentFailure(cause)
         )
         try await fallback.write(on: node)
         return try await rollBack(inputs, to: fallback)
-    }
-
-    func request(_ phase: Trial.Phase, of inputs: NodeInputs) throws -> Trial {
-        try Trial(phase, of: inputs, since: gate.admission.turn.now())
     }
 
     func unannounced(_ error: any Error, in inputs: NodeInputs) -> Failure {
@@ -218,7 +221,8 @@ struct SettingsTrial {
                 let attempt = try await attempt(restored, beside: fallback, checksConnections: false)
                 result = attempt.result
                 fallback.rollback?.failure = attempt.cause.map(AgentFailure.init)
-                fallback.rollback?.isFinished = attempt.outcome.tasks != .failed && !attempt.outcome.isSuperseded
+                let isBack = attempt.outcome.tasks != .failed || attempt.outcome.health == .passed
+                fallback.rollback?.isFinished = isBack && !attempt.outcome.isSuperseded
                 try await fallback.write(on: node)
             }
             result.isRolledBack = result.failure == nil && fallback.rollback?.failure == nil
@@ -239,7 +243,7 @@ struct SettingsTrial {
         guard let rollback else { return nil }
         var trial = Trial(
             .failed,
-            of: rollback.change ?? rollback.settings,
+            of: rollback.settings,
             generation: rollback.generation,
             since: gate.admission.turn.now()
         )
@@ -251,7 +255,8 @@ struct SettingsTrial {
     private func judgeNodeup(by result: RunResult, keeping fallback: Fallback) async throws {
         guard try await upgrade.isUnconfirmed() else { return }
         let isBack = fallback.rollback?.isFinished == true && fallback.rollback?.failure == nil
-        if isBack { return try await upgrade.confirm() }
+        let isWorse = result.report.map { Self.tasks(in: $0, beside: fallback) } == .failed
+        if isBack, !isWorse { return try await upgrade.confirm() }
         var fallback = fallback
         fallback.rollback?.failure = nil
         fallback.rollback?.isFinished = false
@@ -313,7 +318,9 @@ struct SettingsTrial {
     private static func tasks(in report: ConvergeReport, beside fallback: Fallback) -> TrialObservation.Outcome.Tasks {
         let earlier = fallback.earlierFailures ?? []
         if report.rootFailures.contains(where: { !earlier.contains($0.id.name) }) { return .failed }
-        return report.tasks.contains { !$0.isAsDeclared && $0.failure == nil } ? .blocked : .done
+        let doubtful = fallback.doubtfulFailures ?? []
+        let isOpen = report.tasks.contains { !$0.isAsDeclared && ($0.failure == nil || doubtful.contains($0.id.name)) }
+        return isOpen ? .blocked : .done
     }
 
     private static func health(by diagnosis: Diagnosis, isNew: (String) -> Bool) -> TrialObservation.Outcome.Health {
@@ -332,5 +339,6 @@ extension Trial {
         self.init(phase, of: try TrialSettings(inputs.config).digest, generation: inputs.followed.number, since: since)
         maxUnavailable = inputs.config.maxUnavailable
         group = inputs.config.instanceGroup
+        settingsGeneration = inputs.settingsGeneration
     }
 }

@@ -65,6 +65,9 @@ struct StatusCommand: AsyncParsableCommand {
             "tasks: \(status.tasksDone) of \(status.tasksTotal) done, \(status.tasksChanged) changed",
         ]
         if let generation = status.generation { lines.append("generation: \(generation)") }
+        if let kept = status.settingsGeneration, kept != status.generation {
+            lines.append("settings: those of generation \(kept)")
+        }
         if let failure = status.failure {
             lines.append("failure: \(failure.message) [\(failure.code)]")
             if !failure.hint.isEmpty { lines.append("hint: \(failure.hint)") }

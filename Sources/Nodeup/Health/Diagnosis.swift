@@ -29,7 +29,7 @@ extension AgentStatus {
     mutating func note(_ report: HealthReport) {
         health = report
         var working = workingGenerations ?? []
-        if let generation, phase == .converged, report.verdict != .unknown {
+        if let generation = runningGeneration, phase == .converged, report.verdict != .unknown {
             working = working.filter { $0 != generation } + (report.verdict == .passed ? [generation] : [])
         }
         workingGenerations = working.suffix(5)

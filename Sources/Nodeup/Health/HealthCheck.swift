@@ -52,8 +52,10 @@ struct HealthCheck {
     }
 
     /// Looks and repairs until a diagnosis is final; if the time runs out, the last one says what is still unknown.
+    ///
+    /// Without a `node`, it only looks.
     mutating func settle(
-        on node: any NodeWriter,
+        on node: (any NodeWriter)?,
         clock: any Clock<Duration>,
         until isFinal: (Diagnosis) -> Bool
     ) async throws -> Diagnosis {
@@ -65,10 +67,8 @@ struct HealthCheck {
             let hasFailed = diagnosis.faults.contains(where: \.concernsSettings)
             if hasFailed || isFinal(diagnosis) || context.uptime() - start >= timeout { return diagnosis }
             await onWait(diagnosis)
-            await Self.repair(
-                diagnosis.symptoms.filter { seen.contains($0.subject) && tried.insert($0.subject).inserted },
-                on: node
-            )
+            let due = diagnosis.symptoms.filter { seen.contains($0.subject) && tried.insert($0.subject).inserted }
+            if let node { await Self.repair(due, on: node) }
             seen = diagnosis.repairs
             try await clock.sleep(for: .seconds(3))
         }

@@ -74,6 +74,7 @@ actor StatusReporter: ConvergeObserver {
             status.role = inputs.config.role
             status.kubernetesVersion = inputs.config.kubernetesVersion
             if status.failedGeneration == nil { status.generation = inputs.followed.number }
+            status.settingsGeneration = inputs.settingsGeneration
             let revisions = inputs.keysets.compactMapValues(\.revision)
             status.keysetRevisions = revisions.isEmpty ? nil : revisions
         }
@@ -83,7 +84,9 @@ actor StatusReporter: ConvergeObserver {
     /// Says whose settings the machine has if it has rolled a generation back.
     func note(_ fallback: Fallback?) {
         status.failedGeneration = fallback?.rollback?.generation
-        if status.failedGeneration != nil { status.generation = fallback?.generation }
+        guard status.failedGeneration != nil else { return }
+        status.generation = fallback?.generation
+        status.settingsGeneration = fallback?.generation
     }
 
     func note(booted: Date?) { status.booted = booted }
@@ -100,8 +103,11 @@ actor StatusReporter: ConvergeObserver {
         status.finishRefusals = refusals.isEmpty ? nil : refusals
     }
 
-    /// The generation that the machine runs.
-    var generation: Int? { status.generation }
+    /// The generation whose settings the machine runs.
+    var generation: Int? { status.runningGeneration }
+
+    /// Whether the machine is known to have converged and worked with some generation.
+    var hasWorked: Bool { status.workingGenerations?.isEmpty == false }
 
     /// The last verdict on the machine.
     var health: HealthReport? { status.health }
@@ -199,6 +205,7 @@ actor StatusReporter: ConvergeObserver {
         }
         showFailure()
         status.generation = last.generation
+        status.settingsGeneration = last.settingsGeneration
         status.failedGeneration = last.failedGeneration
         status.workingGenerations = last.workingGenerations
         status.health = last.health

@@ -180,8 +180,8 @@ extension Rollout {
         // A hook may have outlasted the lease.
         try await lease.change { _ in }
         guard machine.updateCost == .restart else { return }
-        try await watch.kubernetes("releasing \(machine.name)") {
-            try await $0.hold(machine.name, node: $0.node(machine.name), settings: nil)
+        try await watch.kubernetes("releasing \(machine.name)") { [generation = watch.generation] in
+            try await $0.hold(machine.name, node: $0.node(machine.name), settings: nil, of: generation)
         }
     }
 

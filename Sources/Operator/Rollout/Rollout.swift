@@ -104,7 +104,7 @@ package final class Rollout {
                 let architecture = nodes[machine.name]?.member(at: "status.nodeInfo.architecture")?.string ?? ""
                 let config = published.target.configs[machine.group]?.narrowed(to: Architecture(named: architecture))
                 let settings = isHeld(machine) ? try config.map { try TrialSettings($0).digest } : nil
-                try await drain.hold(machine.name, node: nodes[machine.name], settings: settings)
+                try await drain.hold(machine.name, node: nodes[machine.name], settings: settings, of: watch.generation)
             }
             return nil
         }

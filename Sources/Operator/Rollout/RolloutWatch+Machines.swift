@@ -172,7 +172,7 @@ extension RolloutWatch {
             guard report.phase != .converged || report.generation != generation || report.isHeld else { continue }
             if let failure = report.failure { return "\(agent) on \(machine): [\(failure.code)] \(failure.message)" }
             return report.phase == .converged
-                ? "\(machine) still runs generation \(report.generation ?? 0)"
+                ? "\(machine) still runs generation \(report.runningGeneration ?? 0)"
                 : "\(agent) on \(machine) is \(report.phase.rawValue): \(report.activity)"
         }
         if isControlPlane(machine) {

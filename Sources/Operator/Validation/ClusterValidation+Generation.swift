@@ -39,7 +39,7 @@ extension ClusterValidation {
     /// The last generation that has worked on every machine; if none tells, the one just before.
     private func lastWorking(before head: Int) -> Int {
         let known = runningReports.compactMap { report in
-            let candidates = report.workingGenerations ?? [report.generation].compactMap(\.self)
+            let candidates = report.workingGenerations ?? [report.runningGeneration].compactMap(\.self)
             return candidates.filter { (1..<head).contains($0) }.max()
         }
         return known.min() ?? head - 1

@@ -36,6 +36,8 @@ package struct Trial: Codable, Sendable, Equatable {
     package var isReturn: Bool?
     /// Whether workers cannot pass the change before the control planes have it, as with a new signer; `nil` means no.
     package var precedesWorkers: Bool?
+    /// The generation whose settings the machine had when it said this; `nil` after a rollback, and from older releases.
+    package var settingsGeneration: Int?
 
     package init(_ phase: Phase, of change: String, generation: Int, since: Date) {
         self.phase = phase

@@ -22,7 +22,8 @@ package struct TrialAdmission: Sendable {
     package func ask(for request: Trial, isOnTrial: Bool = false) async throws -> Obstacle? {
         guard let own = try await turn.api.node(machine) else { return nil }
         let said = own.trial
-        let isHeld = own.hold == request.change
+        let isHeld =
+            own.hold.change == request.change && own.hold.generation ?? request.generation == request.generation
         if isOnTrial, said != nil, own.isOnTrial(at: turn.now()) {
             guard !isHeld, try await hasPlaceOfItsOwn(own) else { return .trialUnderWay }
             try await force(request)

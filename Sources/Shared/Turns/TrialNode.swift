@@ -19,8 +19,10 @@ package struct TrialNode: Sendable {
 
     /// Names the change that a machine must not apply before its turn in a rolling update.
     package static let holdAnnotation = "kopslite.io/kubelet-settings-held"
+    /// The generation with which that hold ends.
+    package static let holdEndAnnotation = "kopslite.io/held-in-generation"
     package static let annotations = [
-        Trial.annotation, holdAnnotation, NodeAnnotation.eventCordon, NodeAnnotation.updateCordon,
+        Trial.annotation, holdAnnotation, holdEndAnnotation, NodeAnnotation.eventCordon, NodeAnnotation.updateCordon,
     ]
     package static let conditions: FieldMask = ["type": .all, "status": .all, "lastTransitionTime": .all]
     static let fields: FieldMask = [
@@ -52,7 +54,7 @@ package struct TrialNode: Sendable {
     let cordonedSince: Date?
     /// Whether it is cordoned for an unattended reboot that has yet to happen.
     let awaitsReboot: Bool
-    let hold: String?
+    let hold: (change: String?, generation: Int?)
     let kubelet: Endpoint?
     package let trial: Trial?
 
@@ -73,7 +75,7 @@ package struct TrialNode: Sendable {
         let transition = isReady ? nil : node.readyCondition?["lastTransitionTime"]?.string
         downSince = transition.flatMap { try? Date($0, strategy: .iso8601) }
         awaitsReboot = RebootCordon(of: node).map { $0.boot == node.bootID } ?? false
-        hold = node.annotation(Self.holdAnnotation)
+        hold = (node.annotation(Self.holdAnnotation), node.annotation(Self.holdEndAnnotation).flatMap { Int($0) })
         let address = node["status"]?["addresses"]?.array?.first { $0["type"] == "InternalIP" }?["address"]?.string
         if let address, case .int(let port)? = node.member(at: "status.daemonEndpoints.kubeletEndpoint.Port") {
             kubelet = Endpoint(address: address, port: port)
@@ -124,5 +126,10 @@ package struct TrialNode: Sendable {
 
     func hasPassed(_ request: Trial) -> Bool { trial?.phase == .passed && trial?.concerns(request) == true }
 
-    func hasFailed(_ request: Trial) -> Bool { trial?.phase == .failed && trial?.counts(against: request) == true }
+    /// A running machine that keeps failed settings also stops those that have yet to take that generation.
+    func hasFailed(_ request: Trial) -> Bool {
+        guard let trial, trial.phase == .failed else { return false }
+        let isAhead = trial.settingsGeneration ?? 0 > request.settingsGeneration ?? .max
+        return trial.counts(against: request) || isAhead && isReady && request.isReturn != true
+    }
 }

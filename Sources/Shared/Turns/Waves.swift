@@ -36,7 +36,9 @@ struct Waves {
                 state.grants.count < Self.mostGrants
             else { continue }
             let standing = "\(request.generation) \(node.isReady) \(node.isOutOfService) \(request.isReturn == true)"
-            let kind = [node.group, request.group ?? "", request.change, standing]
+            let kind = [
+                node.group, request.group ?? "", request.change, standing, "\(request.settingsGeneration ?? 0)",
+            ]
             guard !refused.contains(kind) else { continue }
             if let obstacle = objection(to: request, of: node) ?? limit(for: request, of: node) {
                 refused.insert(kind)

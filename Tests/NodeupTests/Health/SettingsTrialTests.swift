@@ -75,7 +75,7 @@ struct SettingsTrialTests {
 
     private func run(_ effect: @escaping (Bool) async -> Void) async throws -> RunResult {
         let trial = trial(effect)
-        return try await trial.run(new, keeping: trial.fallback(to: machine.inputs, stage: .serving))
+        return try await trial.run(new, keeping: trial.fallback(to: machine.inputs, before: new, stage: .serving))
     }
 
     @Test func settingsThatWorkAreAnnounced() async throws {
@@ -234,9 +234,11 @@ struct SettingsTrialTests {
         failedBefore: Bool
     ) async throws {
         await machine.node.change { $0.putDirectory("/srv/a") }
-        if failedBefore { await machine.node.change { $0.put(#"["file:/srv/a"]"#, at: FailedTasks.path) } }
+        new.config.files = [NodeFile(path: "/srv/a", mode: 0o644, contents: Data())]
+        var old = machine.inputs
+        if failedBefore { old.config.files = new.config.files }
         var trial = trial(failing: ["/srv/a"]) { _ in }
-        let fallback = try await trial.fallback(to: machine.inputs, stage: .serving)
+        let fallback = try await trial.fallback(to: old, before: new, stage: .serving)
         #expect(try await trial.run(new, keeping: fallback).failure != nil)
         #expect(said?.phase == (failedBefore ? .passed : .failed))
         await declareNodeup()
@@ -244,9 +246,34 @@ struct SettingsTrialTests {
         #expect(try await trial.run(new, keeping: fallback).warning?.message.hasSuffix("its new nodeup") == true)
     }
 
+    @Test(arguments: [NodeStage.serving, .booted])
+    mutating func aTaskThatTheChangeMayHaveBrokenNeitherPassesNorCondemnsIt(stage: NodeStage) async throws {
+        var old = machine.inputs
+        old.config.files = [NodeFile(path: "/srv/a", mode: 0o644, contents: Data([1]))]
+        new.config.files = [NodeFile(path: "/srv/a", mode: 0o644, contents: Data([stage == .serving ? 2 : 1]))]
+        let trial = trial(failing: ["/srv/a"]) { _ in await machine.node.change { $0.putDirectory("/srv/a") } }
+        let fallback = try await trial.fallback(to: old, before: new, stage: stage)
+        #expect(await machine.node.effects.isEmpty, "the look changes nothing")
+        _ = try await trial.run(new, keeping: fallback)
+        #expect(said?.phase == .withdrawn)
+    }
+
+    @Test mutating func noFaultCondemnsAReturnToTheWayBack() async throws {
+        let fallback = Fallback(to: machine.inputs, earlierSymptoms: [])
+        new.config = machine.inputs.config
+        _ = try await trial { _ in await machine.restart("kubelet.service", lifetime: 1) }.run(new, keeping: fallback)
+        #expect(said?.phase == .withdrawn)
+    }
+
+    @Test func theWayBackOfASecondTrialIsNotTheGenerationOnTrial() throws {
+        let back = Fallback(to: machine.inputs, earlierSymptoms: []).restored(in: new)
+        let sealed = try JSONDecoder().decode(NodeInputs.self, from: JSONEncoder().encode(back))
+        #expect(sealed.followed.number == 7 && Fallback(to: sealed, earlierSymptoms: []).generation == 4)
+    }
+
     @Test func aNewerGenerationEndsTheWaitAndKeepsTheWayBack() async throws {
         var trial = trial { _ in await machine.set(api: .down) }
-        let fallback = try await trial.fallback(to: machine.inputs, stage: .serving)
+        let fallback = try await trial.fallback(to: machine.inputs, before: new, stage: .serving)
         let start = machine.clock.now
         trial.isSuperseded = { start.duration(to: machine.clock.now) >= .seconds(10) }
         #expect(try await trial.run(new, keeping: fallback).failure == nil)
@@ -263,7 +290,7 @@ struct SettingsTrialTests {
             files.putDirectory(NodeupUpgrade.state)
         }
         let trial = trial { _ in }
-        let fallback = try await trial.fallback(to: machine.inputs, stage: .serving)
+        let fallback = try await trial.fallback(to: machine.inputs, before: new, stage: .serving)
         for isFirst in [true, false] {
             #expect(try await trial.run(new, keeping: fallback, areCurrent: false).failure == nil)
             #expect(try await (machine.node.status(of: NodeupUpgrade.state.appending("rejected")) != nil) == isFirst)

@@ -287,6 +287,7 @@ import Turns
         try await world.succeed("\(Self.reconcile) --yes --interactive")
         let held = await world.fleet.nodes.filter { $1.annotations.keys.contains(TrialNode.holdAnnotation) }
         #expect(held.keys.sorted() == ["nodes-2", "nodes-3"])
+        #expect(held.values.allSatisfy { $0.annotations.keys.contains(TrialNode.holdEndAnnotation) })
         try await world.succeed("\(Self.roll) --abort --yes")
         for name in held.keys { #expect(await world.fleet.nodes[name]?.annotations[TurnCall.annotation] == "released") }
         try await world.expectTidy(workers: 3)

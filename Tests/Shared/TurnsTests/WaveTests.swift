@@ -66,6 +66,27 @@ struct WaveTests {
         #expect(try await ask("w2", request("y", of: 3)) == nil)
     }
 
+    @Test(arguments: [(1, true, true), (2, true, false), (1, false, false)])
+    func keptSettingsThatHaveFailedHoldUpWhoeverLacksTheirGeneration(
+        present: Int,
+        isReady: Bool,
+        waits: Bool
+    ) async throws {
+        var failure = request().entering(.failed, at: start)
+        failure.settingsGeneration = 2
+        try await admission("w1").finish(failure)
+        api.set("w1", isReady: isReady, at: start)
+        var later = request("y", of: 3)
+        later.settingsGeneration = present
+        #expect(try await ask("c", later) == (waits ? .failed(on: "w1") : nil))
+    }
+
+    @Test func aHoldEndsWithItsGeneration() async throws {
+        try await api.annotate("w1", with: [TrialNode.holdAnnotation: "x", TrialNode.holdEndAnnotation: "2"])
+        #expect(try await ask("w1", request()) == .rollingUpdate)
+        #expect(try await ask("w1", request(of: 4)) == nil)
+    }
+
     @Test func aWorkerThatNeverBeginsLosesItsPlace() async throws {
         _ = try await admission("w1").ask(for: request())
         try await pass()

@@ -11,7 +11,7 @@ package struct FollowProgress: Sendable {
     package struct Row: Sendable {
         package let machine: String
         package let role: String
-        /// The generation the machine runs; `nil` if it has not reported one.
+        /// The generation whose settings the machine runs; `nil` if it has not reported one.
         package let generation: Int?
         package let state: String
         package let hasFollowed: Bool
@@ -45,14 +45,14 @@ package struct FollowProgress: Sendable {
             // API servers restart one after the other, and protokube reports when its own has.
             let api =
                 machine.role == .controlPlane ? board.report(of: "protokube", on: machine.name)?.generation ?? 0 : head
-            let isConverged = report.map { $0.phase == .converged && ($0.generation ?? 0) >= head } ?? false
+            let isConverged = report.map { $0.phase == .converged && ($0.runningGeneration ?? 0) >= head } ?? false
             let wait = report?.failure?.code == TrialCode.waiting ? report?.failure : nil
             let rollback = report?.failedGeneration == head && report?.phase == .failed ? report?.failure : nil
             let disruption = report?.failure?.code == DisruptiveChange.code ? report?.failure : nil
             return Row(
                 machine: machine.name,
                 role: machine.role.rawValue,
-                generation: report?.generation,
+                generation: report?.runningGeneration,
                 state: report?.phase.rawValue ?? "has not reported",
                 hasFollowed: isConverged && api >= head && wait == nil && report?.faults == [],
                 obstacle: isConverged

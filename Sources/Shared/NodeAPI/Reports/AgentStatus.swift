@@ -49,6 +49,8 @@ public struct AgentStatus: Codable, Sendable, Equatable {
     package var isStandingBy: Bool?
     /// The generation that the machine has rolled back; ``generation`` is then the one whose settings it has.
     package var failedGeneration: Int?
+    /// The generation whose settings the machine runs; `nil` from protokube and from older releases.
+    package var settingsGeneration: Int?
     /// The generation whose settings a program has refused beforehand, so that the machine has not applied it.
     package var refusedGeneration: Int?
     /// The words of the programs that would refuse their settings at the end of the upgrade, by their names.
@@ -71,6 +73,9 @@ public struct AgentStatus: Codable, Sendable, Equatable {
     public var stamps: [String: Int]?
     /// The addresses of API servers that gossip has brought to this control plane, by machine; `nil` without gossip.
     public var gossiped: [String: String]?
+
+    /// The generation whose settings the machine runs, as far as the report tells.
+    package var runningGeneration: Int? { settingsGeneration ?? generation }
 
     /// The state of an etcd cluster's backups.
     public struct Backups: Codable, Sendable, Equatable {

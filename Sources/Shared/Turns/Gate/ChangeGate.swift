@@ -178,7 +178,8 @@ package struct ChangeGate: Sendable {
             if isInOrder {
                 note.urgent = .init(generation: request.generation, served: seen.serves ?? true, since: now)
             }
-            guard passage != .free else { return }
+            // A generation without the settings that have failed also ends that failure.
+            guard passage != .free || note.failure?.change ?? request.change != request.change else { return }
             note.owed = request.entering(.withdrawn, at: request.since)
             note.noteDeparture(from: offer.settings.present, haveWorked: seen.trial == nil)
         }

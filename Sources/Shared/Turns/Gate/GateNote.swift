@@ -37,7 +37,7 @@ package struct GateNote: Codable, Sendable, Equatable {
     /// The change with which the machine has once lost the API, and got it back without.
     package var suspect: String?
     /// The failure of the present trial, which later generations with the same settings do not renew.
-    var failure: Trial?
+    package var failure: Trial?
     /// The digests of the last settings that the machine has worked with, oldest first.
     var proven: [String]?
     var queued: Queued?

@@ -7,8 +7,8 @@ package struct RunObservation: Sendable {
         case absent
         /// The machine has newer settings, which have not passed.
         case open
-        /// The machine has gone back from this generation.
-        case taken(from: Int)
+        /// The machine has gone back from this generation; once that is over, for good or ill, it has the former settings.
+        case taken(from: Int, isOver: Bool)
     }
 
     /// The current generation, or the machine's own if the store cannot be read.
@@ -30,6 +30,8 @@ package enum RunStep: Sendable, Equatable {
     /// The generation has failed here, so the machine keeps its former settings.
     case stayBack
     case consultGate
+    /// Deletes the record of a rollback that is over, so that nothing is judged by it.
+    case forgetWayBack
     /// Runs the tasks, without a trial.
     case apply
     /// Records the way back, and tries the inputs.
@@ -38,13 +40,14 @@ package enum RunStep: Sendable, Equatable {
     case continueTrial
 
     package static func next(_ seen: RunObservation) -> RunStep {
-        if seen.wayBack == .taken(from: seen.generation), !seen.isAttended || !seen.hasReadStore { return .stayBack }
+        if case .taken(seen.generation, _) = seen.wayBack, !seen.isAttended || !seen.hasReadStore { return .stayBack }
         if seen.isEstablished, seen.hasReadStore, seen.verdict == nil { return .consultGate }
         var passage: GateVerdict.Passage?
         if case .proceeds(let found) = seen.verdict { passage = found }
         switch seen.wayBack {
         case .open: return .continueTrial
-        case .taken: return passage != nil || !seen.isEstablished && seen.hasReadStore ? .continueTrial : .apply
+        case .taken where passage == nil && (seen.isEstablished || !seen.hasReadStore): return .apply
+        case .taken(_, let isOver): return isOver ? .forgetWayBack : .continueTrial
         case .absent:
             let isChange = passage != nil && passage != .free
             return seen.isEstablished && (isChange || seen.isUnconfirmed) ? .beginTrial : .apply

@@ -14,7 +14,7 @@ package struct TrialObservation: Sendable {
         package enum Tasks: Sendable {
             /// All have run, apart from some that have failed before the change too.
             case done
-            /// Those have kept others from running.
+            /// Those have kept others from running, or may fail for a new reason.
             case blocked
             case failed
         }
@@ -51,6 +51,8 @@ package struct TrialObservation: Sendable {
     package var hasReadStore = true
     /// Whether going back from this change has brought the API back once before.
     package var isSuspect = false
+    /// Whether the change only leads back to the settings that have last worked, which no fault can condemn.
+    package var isWayBack = false
     package var attempt: Outcome?
     /// How the machine has fared with its former settings again.
     package var comparison: Outcome?
@@ -83,18 +85,19 @@ package enum TrialStep: Sendable, Equatable {
         }
         if attempt.isSuperseded { return .yield }
         if attempt.fault == .cutOff, !attempt.reachesAPI { return afterLosingAPI(seen) }
-        if attempt.fault != nil { return .rollBack }
+        let isBlameless = seen.isWayBack && seen.nodeup == .current
+        if attempt.fault != nil { return isBlameless ? .conclude(.withdrawn) : .rollBack }
         // The new nodeup may be the mend of whatever still fails.
         if seen.nodeup == .due, seen.hasReadStore, attempt.reachesAPI { return .upgradeNodeup }
         if seen.nodeup == .unconfirmed, !seen.hasReadStore { return .retryNodeup }
         if seen.nodeup == .retried, !seen.hasReadStore { return .stay }
-        if attempt.tasks == .failed { return .conclude(.failed) }
+        if attempt.tasks == .failed { return .conclude(isBlameless ? .withdrawn : .failed) }
         if attempt.tasks == .blocked { return .conclude(.withdrawn) }
         switch attempt.health {
         case .passed: return .conclude(.passed)
         case .unknown: return .stay
         case .asBefore: return .conclude(.withdrawn)
-        case .failed: return .conclude(.failed)
+        case .failed: return .conclude(isBlameless ? .withdrawn : .failed)
         }
     }
 

@@ -94,6 +94,7 @@ import Testing
     /// What `validate` says about one worker, as problems and as warnings.
     private func rows(
         followed: Int,
+        settings: Int? = nil,
         age: TimeInterval,
         failure: AgentFailure? = nil
     ) async throws -> (problems: [String], warnings: [String]) {
@@ -103,12 +104,18 @@ import Testing
         observation.generation = (number: 2, since: observation.taken.addingTimeInterval(-age))
         var status = AgentStatus.sample("nodes-1", .converged, failure: failure)
         status.generation = followed
+        status.settingsGeneration = settings
         observation.board.reports = [status]
         let validation = ClusterValidation(cluster: cluster, observation: observation)
         return (
             validation.generationProblems().map(\.message),
             (validation.generationWarnings() + validation.agentWarnings()).map(\.message)
         )
+    }
+
+    @Test func aMachineThatHasOnlyReadAGenerationLags() async throws {
+        let kept = try await rows(followed: 2, settings: 1, age: 600)
+        #expect(kept.problems.first?.hasPrefix("runs generation 1, but 2 is current") == true)
     }
 
     @Test func aMachineThatLagsIsAProblemOnceItShouldHaveFollowed() async throws {
