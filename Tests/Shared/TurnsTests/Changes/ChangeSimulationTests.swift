@@ -7,13 +7,14 @@ import Turns
 
 @testable import TurnTesting
 
-/// Changes, power cuts and reverts in a cluster that has up to two old faults.
+/// Changes, power cuts, crashes, unfinished rolling updates and reverts in a cluster that has up to two old faults.
 ///
 /// The laws that hold at every moment are in `SimulatedWorld+Laws.swift`. At the end, a revert has to reach every sound machine.
 @Suite struct ChangeSimulationTests {
     private enum OldFault: CaseIterable {
         case deadWorkers, deadControlPlane, parkedControlPlane, fullDisk, slowDownloads, wrongClock
         case operatorsWrongClock, storeAway, serverRefusesWrites, copiedGroup
+        case failingWayBack, neverConverged
     }
 
     private struct Schedule {
@@ -24,6 +25,8 @@ import Turns
         mutating func number(below limit: Int) -> Int { Int.random(in: 0..<limit, using: &random) }
 
         mutating func pick<Value>(_ values: [Value]) -> Value { values[number(below: values.count)] }
+
+        var workers: [SimulatedMachine] { world.machines.filter { !$0.isControlPlane && !$0.isDead } }
 
         mutating func build() async throws {
             faults = Set((0..<number(below: 3)).map { _ in pick(OldFault.allCases) })
@@ -39,6 +42,7 @@ import Turns
         private mutating func inflict(_ fault: OldFault) async throws {
             let machine = pick(world.machines)
             let plane = pick(world.controlPlanes)
+            let worker = pick(workers)
             let isSpare = world.controlPlanes.count(where: \.isOn) == 3
             switch fault {
             case .deadWorkers:
@@ -62,6 +66,8 @@ import Turns
             case .wrongClock: machine.clockError = pick([-600, 600])
             case .operatorsWrongClock: world.operatorsClockError = pick([-600, 600])
             case .storeAway: machine.lacksStore = true
+            case .failingWayBack: worker.hasDamagedCheckpoint = true
+            case .neverConverged: machine.hasNeverConverged = true
             case .serverRefusesWrites where isSpare:
                 plane.server.working = SimulatedManifest(kind: .refusesWrites)
                 plane.server.handed = plane.server.working
@@ -69,8 +75,8 @@ import Turns
             }
         }
 
-        mutating func happen() async {
-            switch number(below: 10) {
+        mutating func happen() async throws {
+            switch number(below: 14) {
             case 0..<4:
                 let setting = pick(SimulatedSetting.allCases)
                 world.publish { $0.settings.formSymmetricDifference([setting]) }
@@ -79,6 +85,13 @@ import Turns
                 world.publish { $0.manifest = SimulatedManifest(kind: kind, version: $0.number) }
             case 5: revert(isUrgent: number(below: 3) == 0)
             case 6: world.publish { [world] in $0.urgency = world.urgency }
+            case 7, 8:
+                let kind = pick(SimulatedManifest.Kind.allCases)
+                world.publish { $0.manifest = SimulatedManifest(kind: kind, version: $0.number, isInFile: true) }
+                await world.run(for: pick([0, 60, 120, 300]))
+                fallthrough
+            case 9: world.crashServer(of: pick(world.controlPlanes))
+            case 10: try await world.abandonRollingUpdate(before: pick(workers))
             default:
                 let isWhole = number(below: 2) == 0
                 for machine in world.machines where isWhole || number(below: 2) == 0 {
@@ -99,7 +112,9 @@ import Turns
 
         var unreverted: [SimulatedMachine] {
             world.machines.filter { machine in
-                let hasManifest = !machine.isControlPlane || machine.server.handed == SimulatedManifest()
+                let server = machine.server
+                let hasManifest =
+                    !machine.isControlPlane || server.handed == SimulatedManifest() && server.runningKind == .good
                 let isSound = !machine.isDead && !machine.isParked && !machine.hasFullDisk
                 return isSound && !(machine.sealed.settings.isEmpty && hasManifest)
             }
@@ -112,6 +127,8 @@ import Turns
                 guard let machine = world.machines.first(where: { $0.verdict == .needsOperator && $0.isOn }) else {
                     continue
                 }
+                // It waits for the lock of a run that is under way.
+                await world.run(for: 300) { machine.attempt == nil }
                 if machine.attempt == nil {
                     try? await SimulatedNodeup(world: world, machine: machine).run(isAttended: true)
                 }
@@ -124,11 +141,12 @@ import Turns
         }
     }
 
-    private func life(seed: UInt64) async throws -> SimulatedWorld {
+    private func life(seed: UInt64, without safeguard: Safeguard? = nil) async throws -> SimulatedWorld {
         var schedule = Schedule(random: Seeded(seed))
         let world = schedule.world
+        if let safeguard { world.safeguards.remove(safeguard) }
         try await schedule.build()
-        for _ in 0..<(3 + schedule.number(below: 6)) { await schedule.happen() }
+        for _ in 0..<(3 + schedule.number(below: 6)) { try await schedule.happen() }
         for machine in world.machines { machine.lacksStore = false }
         await world.run(for: 600)
         schedule.revert(isUrgent: false)
@@ -151,6 +169,12 @@ import Turns
     }
 
     @Test(.tier(.integration)) func theLawsHoldInASample() async throws { try await check(Seeded.seeds(30)) }
+
+    @Test(.tier(.etcd), arguments: Safeguard.allCases)
+    func withoutASafeguardSomeLawBreaks(safeguard: Safeguard) async throws {
+        for seed in UInt64(1)...300 where try await !life(seed: seed, without: safeguard).violations.isEmpty { return }
+        Issue.record("no life has missed \(safeguard)")
+    }
 
     @Test(.tier(.etcd)) func theLawsHold() async throws { try await check(Seeded.seeds(2000, sample: 300)) }
 }

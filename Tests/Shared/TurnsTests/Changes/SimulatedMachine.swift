@@ -12,6 +12,22 @@ enum SimulatedSetting: Hashable, CaseIterable {
     /// It passes its trial, and cuts the machine off at the next boot.
     case latent
     case costsDrain
+    /// A hook fails, which is no reason to go back.
+    case breaksHook
+}
+
+/// What the agents do to prevent a known fault; the simulation takes each out in turn, and has to find that fault.
+enum Safeguard: CaseIterable {
+    /// A machine has guards once its kubelet has registered, even if no run has converged.
+    case guardsFromRegistration
+    /// A change is judged by a look just before it, and not by the record of a rollback.
+    case freshLook
+    /// A static pod runs from copies of the files that it was handed over with.
+    case copiedFiles
+    /// A machine knows the generation of its settings, beside the one that it has read.
+    case settingsGeneration
+    /// A rolling update's hold ends with its generation.
+    case endingHolds
 }
 
 /// The settings of an API server.
@@ -20,6 +36,8 @@ struct SimulatedManifest: Equatable {
 
     var kind = Kind.good
     var version = 0
+    /// Whether the kind is that of a file which its flags name.
+    var isInFile = false
 
     var digest: String { "\(kind)-\(version)" }
 }
@@ -43,8 +61,12 @@ extension Set<SimulatedSetting> {
 final class SimulatedMachine {
     struct WayBack {
         var settings: Set<SimulatedSetting>
-        var hadAPI: Bool
-        var hadPeers: Bool
+        /// The generation to which it would advise a revert.
+        var generation: Int
+        var hadAPI = true
+        var hadPeers = true
+        var hadKubelet = true
+        var hadHooks = true
         var isConcluded = false
         var takenFrom: SimulatedGeneration?
     }
@@ -64,12 +86,16 @@ final class SimulatedMachine {
         var handed: SimulatedManifest? = SimulatedManifest()
         /// Since when it has had that manifest and a member of etcd that serves.
         var since = Date.distantPast
+        /// What it runs with if it has read other files than those it was handed over with.
+        var strayKind: SimulatedManifest.Kind?
         var working = SimulatedManifest()
         var hadNoWrites = false
         var tolerated, queued, failed: SimulatedManifest?
         var unansweredSince: Date?
         var downSince: Date?
         var isReleasedForUrgency = false
+
+        var runningKind: SimulatedManifest.Kind? { handed.map { strayKind ?? $0.kind } }
     }
 
     let name: String
@@ -84,6 +110,11 @@ final class SimulatedMachine {
     /// The runs that its downloads take.
     var slowRuns = 0
     var lacksStore = false
+    /// Whether a hook has failed in each of its runs.
+    var hasNeverConverged = false
+    /// Whether its kubelet will not start again with any settings, so that its way back fails too.
+    var hasDamagedCheckpoint = false
+    var hasLostKubelet = false
 
     var poweredOffUntil: Date?
     var bootTime = Date.distantPast
@@ -91,6 +122,8 @@ final class SimulatedMachine {
     var isCutOff = false
     /// The generation that it has sealed, with the settings that it has.
     var sealed = SimulatedGeneration()
+    /// The generation whose settings it says that it has.
+    var settingsGeneration = 1
     var history: Set<Set<SimulatedSetting>> = [[]]
     var wayBack: WayBack?
     var attempt: Attempt?
@@ -113,7 +146,10 @@ final class SimulatedMachine {
 
     var isOnTrial: Bool { wayBack.map { $0.takenFrom == nil && !$0.isConcluded } ?? false }
 
+    var hasKubelet: Bool { !hasLostKubelet && !sealed.settings.contains(.fatal) }
+
     func take(_ settings: Set<SimulatedSetting>) {
+        if hasDamagedCheckpoint, settings != sealed.settings { hasLostKubelet = true }
         sealed.settings = settings
         if !settings.contains(.latent) { isCutOff = false }
     }

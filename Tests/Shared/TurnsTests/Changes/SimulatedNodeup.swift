@@ -23,6 +23,8 @@ struct SimulatedNodeup: GateSite, @unchecked Sendable {
 
     private var hasPeers: Bool { machine.isControlPlane && world.controlPlanes.count > 1 }
 
+    private var looksAfresh: Bool { world.safeguards.contains(.freshLook) }
+
     func pass(isTimerDue: Bool) async throws {
         if machine.attempt != nil {
             if isTimerDue { await gate.sendHeartbeat() }
@@ -46,18 +48,27 @@ struct SimulatedNodeup: GateSite, @unchecked Sendable {
         var seen = RunObservation(generation: offered.number)
         seen.hasReadStore = !machine.lacksStore
         seen.isAttended = isAttended
-        seen.wayBack = machine.wayBack.map { $0.takenFrom.map { .taken(from: $0.number) } ?? .open } ?? .absent
+        seen.isEstablished = !machine.hasNeverConverged || world.safeguards.contains(.guardsFromRegistration)
+        seen.wayBack = machine.wayBack == nil ? .absent : .open
+        if let failed = machine.wayBack?.takenFrom { seen.wayBack = .taken(from: failed.number, isOver: looksAfresh) }
+        let mayLookAgain = looksAfresh && machine.note.failure == nil && machine.wayBack?.isConcluded == true
         if RunStep.next(seen) == .consultGate { seen.verdict = try await consultGate(isAttended: isAttended) }
         if seen.verdict != machine.verdict {
             world.log("\(machine.name): \(seen.verdict.map { "\($0)" } ?? "no verdict")")
         }
         machine.verdict = seen.verdict
         await gate.sendHeartbeat()
+        if RunStep.next(seen) == .forgetWayBack { (machine.wayBack, seen.wayBack) = (nil, .absent) }
         let step = RunStep.next(seen)
         if step == .beginTrial { keepWayBack() }
+        let isChange = [.proceeds(.granted), .proceeds(.forced)].contains(seen.verdict)
+        if step == .beginTrial || step == .continueTrial && isChange && mayLookAgain { lookAtMachine() }
+        if !seen.isEstablished, seen.hasReadStore {
+            seen.verdict = .proceeds(offered.settings == machine.sealed.settings ? .free : .forced)
+        }
         let isWaiting = seal(after: seen.verdict, isAttended: isAttended)
         switch step {
-        case .consultGate: world.require(false, "the gate has given no verdict")
+        case .consultGate, .forgetWayBack: world.require(false, "\(step) is not over")
         case .stayBack: machine.isDue = try await rollBack(from: machine.wayBack?.takenFrom ?? offered)
         case .apply:
             machine.standing = machine.wayBack == nil ? .passed : .failed
@@ -66,6 +77,7 @@ struct SimulatedNodeup: GateSite, @unchecked Sendable {
             machine.wayBack?.takenFrom = nil
             var trial = TrialObservation()
             trial.isSuspect = machine.note.suspect == machine.sealed.settings.digest
+            trial.isWayBack = looksAfresh && machine.wayBack?.settings == machine.sealed.settings
             machine.standing = .pending
             machine.attempt = .init(seen: trial, generation: machine.sealed, head: world.head.number, since: world.now)
         }
@@ -86,6 +98,8 @@ struct SimulatedNodeup: GateSite, @unchecked Sendable {
             since: world.time(on: machine)
         )
         trial.group = machine.group
+        trial.settingsGeneration =
+            machine.wayBack?.takenFrom != nil && phase == .failed ? nil : machine.settingsGeneration
         return trial
     }
 
@@ -123,14 +137,23 @@ struct SimulatedNodeup: GateSite, @unchecked Sendable {
     }
 
     private func keepWayBack() {
-        let others = world.controlPlanes.filter { $0 !== machine }
         machine.wayBack = .init(
             settings: machine.sealed.settings,
-            hadAPI: world.reachesAPI(machine),
-            hadPeers: hasPeers && !machine.isCutOff && others.contains(where: world.servesEtcd),
+            generation: world.safeguards.contains(.settingsGeneration)
+                ? machine.settingsGeneration : machine.sealed.number,
             // Until the settings have been judged as those of a machine that is not on trial.
             isConcluded: true
         )
+    }
+
+    private func lookAtMachine() {
+        let others = world.controlPlanes.filter { $0 !== machine }
+        guard var wayBack = machine.wayBack else { return }
+        wayBack.hadAPI = world.reachesAPI(machine)
+        wayBack.hadPeers = hasPeers && !machine.isCutOff && others.contains(where: world.servesEtcd)
+        wayBack.hadKubelet = machine.hasKubelet
+        wayBack.hadHooks = !machine.sealed.settings.contains(.breaksHook)
+        machine.wayBack = wayBack
     }
 
     /// Applies what the gate has let pass, and returns whether the machine waits for more.
@@ -144,11 +167,12 @@ struct SimulatedNodeup: GateSite, @unchecked Sendable {
             if passage == .forced, !isAttended { world.judgeJump(of: machine) }
             if passage != .free { machine.wayBack?.isConcluded = false }
             if machine.sealed.number != world.head.number { machine.server.isReleasedForUrgency = false }
-            machine.sealed = world.head
             machine.take(world.head.settings)
+            machine.sealed = world.head
+            machine.settingsGeneration = world.head.number
         case .takesKeys:
             machine.sealed = world.head
-            machine.take(present)
+            machine.sealed.settings = present
         case .waits: return true
         case .needsOperator, .unprepared, nil: break
         }
@@ -168,8 +192,10 @@ struct SimulatedNodeup: GateSite, @unchecked Sendable {
         var outcome = TrialObservation.Outcome()
         outcome.reachesAPI = world.reachesAPI(machine)
         var due: TimeInterval = 30
-        if settings.contains(.fatal) {
-            outcome.fault = .other
+        if settings.contains(.breaksHook), wayBack.hadHooks { outcome.tasks = .failed }
+        if !machine.hasKubelet {
+            outcome.fault = wayBack.hadKubelet ? .other : nil
+            outcome.health = wayBack.hadKubelet ? .failed : .asBefore
         } else if wayBack.hadPeers, settings.contains(.closesEtcdPort) {
             outcome.fault = .cutOff
             due = 60
@@ -195,7 +221,7 @@ struct SimulatedNodeup: GateSite, @unchecked Sendable {
         switch step {
         case .attempt, .upgradeNodeup, .retryNodeup: world.require(false, "\(step) follows no attempt")
         case .compare:
-            machine.take(wayBack.settings)
+            goBack(to: wayBack)
             attempt.isComparison = true
             attempt.since = world.now
             machine.attempt = attempt
@@ -206,6 +232,7 @@ struct SimulatedNodeup: GateSite, @unchecked Sendable {
         case .yield: try await run()
         case .stay: break
         case .conclude(let phase):
+            if phase == .failed { world.judgeBlame(by: machine, of: attempt.generation) }
             machine.wayBack?.isConcluded = true
             if phase == .passed {
                 machine.wayBack = nil
@@ -217,9 +244,17 @@ struct SimulatedNodeup: GateSite, @unchecked Sendable {
         }
     }
 
+    private func goBack(to wayBack: SimulatedMachine.WayBack) {
+        machine.take(wayBack.settings)
+        machine.settingsGeneration = wayBack.generation
+    }
+
     /// Returns whether the other machines have yet to be told.
     private func rollBack(from generation: SimulatedGeneration) async throws -> Bool {
-        machine.take(machine.wayBack?.settings ?? [])
+        guard let wayBack = machine.wayBack else { return false }
+        world.judgeBlame(by: machine, of: generation)
+        world.judgeAdvice(of: machine, toRevertTo: wayBack.generation)
+        goBack(to: wayBack)
         machine.wayBack?.takenFrom = generation
         machine.standing = .failed
         return try await gate.finish(request(.failed, of: generation)) != nil

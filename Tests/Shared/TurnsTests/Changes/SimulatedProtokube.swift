@@ -22,6 +22,7 @@ struct SimulatedProtokube {
     private func hand(_ manifest: SimulatedManifest) {
         world.log("\(machine.name) hands over \(manifest.digest)")
         machine.server.handed = manifest
+        machine.server.strayKind = nil
         machine.server.since = world.now
     }
 
@@ -29,12 +30,12 @@ struct SimulatedProtokube {
         var pod = PodObservation(
             handed == server.declared ? .declared : handed == server.working ? .fallback : .superseded
         )
-        pod.progress = .started(restarts: handed.kind == .exits ? Int(age / 10) : 0)
+        pod.progress = .started(restarts: server.runningKind == .exits ? Int(age / 10) : 0)
         pod.hasWorked = server.working == server.declared
         pod.isRejected = server.failed == server.declared
         pod.predatesOutage = !isAlone && server.queued == server.declared && !world.reachesAPI(machine)
         pod.isUrgent = server.isReleasedForUrgency
-        pod.isDown = handed.kind == .exits
+        pod.isDown = server.runningKind == .exits
         pod.mayBeBlamed = world.servesEtcd(machine)
         pod.waited = .seconds(age)
         pod.isAlone = isAlone

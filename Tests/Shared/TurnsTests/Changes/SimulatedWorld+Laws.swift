@@ -23,6 +23,30 @@ extension SimulatedWorld {
         require(busy.isEmpty, "\(machine.name) takes an urgent change together with another control plane")
     }
 
+    /// At every moment.
+    func judgeServer(of machine: SimulatedMachine) {
+        require(
+            machine.server.handed?.kind != .good || machine.server.runningKind == .good,
+            "the API server of \(machine.name) runs with a bad file for which it has had no turn"
+        )
+    }
+
+    /// Before a machine goes back for good, and advises a revert.
+    func judgeAdvice(of machine: SimulatedMachine, toRevertTo number: Int) {
+        require(
+            published[number] == machine.wayBack?.settings,
+            "\(machine.name) advises a revert to generation \(number), whose settings it does not go back to"
+        )
+    }
+
+    /// Before a machine says that a generation has failed.
+    func judgeBlame(by machine: SimulatedMachine, of generation: SimulatedGeneration) {
+        require(
+            generation.settings != machine.wayBack?.settings,
+            "\(machine.name) condemns generation \(generation.number), which only has its former settings"
+        )
+    }
+
     /// Before a machine takes other settings without having been granted a turn or a place.
     func judgeJump(of machine: SimulatedMachine) {
         guard !machine.isOnTrial, head.urgency == nil,

@@ -39,6 +39,9 @@ final class SimulatedWorld: @unchecked Sendable {
     private(set) var now = Date(timeIntervalSince1970: 1_000_000)
     private(set) var machines: [SimulatedMachine] = []
     private(set) var head = SimulatedGeneration()
+    /// The settings of each generation, by its number.
+    private(set) var published: [Int: Set<SimulatedSetting>] = [1: []]
+    var safeguards = Set(Safeguard.allCases)
     var reports: [String: TrialReport] = [:]
     /// The settings that a control plane has last seen while the API took writes; no others can have been waiting.
     var seenWhileServing: Set<SimulatedSetting> = []
@@ -74,11 +77,11 @@ final class SimulatedWorld: @unchecked Sendable {
     }
 
     func isReady(_ machine: SimulatedMachine) -> Bool {
-        guard let handed = machine.server.handed, handed.kind != .exits, servesEtcd(machine) else { return false }
+        guard let kind = machine.server.runningKind, kind != .exits, servesEtcd(machine) else { return false }
         return now.timeIntervalSince(machine.server.since) >= Self.startTime
     }
 
-    func takesWrites(_ machine: SimulatedMachine) -> Bool { isReady(machine) && machine.server.handed?.kind == .good }
+    func takesWrites(_ machine: SimulatedMachine) -> Bool { isReady(machine) && machine.server.runningKind == .good }
 
     var takesWrites: Bool { machines.contains(where: takesWrites) }
 
@@ -131,10 +134,30 @@ final class SimulatedWorld: @unchecked Sendable {
         next.mends =
             takesWrites ? nil : added.union(head.mends ?? []).union(next.settings.subtracting(seenWhileServing))
         head = next
+        published[next.number] = next.settings
         log("published \(next.number): \(next.settings.digest) \(next.manifest.digest), urgent: \(next.urgency != nil)")
     }
 
     var urgency: Urgency { Urgency(order: controlPlanes.filter { !$0.isParked }.map(\.group)) }
+
+    /// kubelet starts the API server again, without protokube.
+    func crashServer(of machine: SimulatedMachine) {
+        guard machine.isOn, let handed = machine.server.handed else { return }
+        log("the API server of \(machine.name) crashes")
+        machine.server.since = now
+        let declared = machine.server.declared
+        let readsDeclaredFile = !safeguards.contains(.copiedFiles) && declared.isInFile && declared != handed
+        machine.server.strayKind = readsDeclaredFile ? declared.kind : nil
+    }
+
+    /// A rolling update holds a worker, and stops before that has had its turn.
+    func abandonRollingUpdate(before machine: SimulatedMachine) async throws {
+        guard takesWrites else { return }
+        log("a rolling update holds \(machine.name), and stops")
+        var hold = [TrialNode.holdAnnotation: JSONValue.string(machine.group + head.settings.digest)]
+        if safeguards.contains(.endingHolds) { hold[TrialNode.holdEndAnnotation] = .string("\(head.number)") }
+        try await api.annotate(machine.name, with: hold)
+    }
 
     func cutPower(of machine: SimulatedMachine, for seconds: TimeInterval) {
         guard machine.isOn else { return }
@@ -158,6 +181,7 @@ final class SimulatedWorld: @unchecked Sendable {
             now += Self.tick
             for machine in machines { boot(machine) }
             for machine in machines where takesWrites { noteReadiness(of: machine) }
+            for machine in controlPlanes { judgeServer(of: machine) }
             await keepWaves()
             for machine in machines where machine.isOn {
                 // An agent that gets no answer starts over at its next pass.
@@ -176,7 +200,7 @@ final class SimulatedWorld: @unchecked Sendable {
     }
 
     private func noteReadiness(of machine: SimulatedMachine) {
-        let isReady = machine.isOn && !machine.isCutOff && !machine.sealed.settings.contains(.fatal)
+        let isReady = machine.isOn && !machine.isCutOff && machine.hasKubelet
         if api.stored(machine.name)?.isReady != isReady { api.set(machine.name, isReady: isReady, at: now) }
     }
 }
