@@ -4,6 +4,7 @@ import FoundationEssentials
 import NodeAPI
 import NodeBuilders
 import NodeOS
+import NodeTasks
 import StateStore
 import SystemPackage
 import Turns
@@ -56,6 +57,8 @@ struct FollowRun: Sendable {
         let last = try await Self.lastAttempt(on: node)
         if isRung, lookup.isFollowed || last?.found == lookup.found { return nil }
         var status = await StatusReporter.last(on: node)
+        // No run mends that.
+        if status?.failure?.code == UndoRecord.warningCode { status?.failure = nil }
         // Another run would only repeat this warning, until the machine's name servers change.
         if status?.failure?.code == PodResolver.code,
             try await ResolverProbe(node: node).observe().resolver == inputs.facts.podResolver

@@ -104,7 +104,6 @@ struct InputsRun {
         let report = try await Baseline.keep(during: run.tasks.filter { !($0 is DownloadTask) }, on: node) {
             try await run.converge(request, pid: getpid(), options: options, observer: reporter)
         }
-        await FailedTasks.note(report, on: node)
         try await UrgentWait.release(podsOf: inputs, on: node)
         do {
             try await undo.finish(after: report, of: tasks, revocable: revocable, at: options.now(), on: node)

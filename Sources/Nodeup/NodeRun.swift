@@ -124,7 +124,7 @@ struct NodeRun {
                 throw error
             }
             if loader.stage != .new || result.failure == nil { try await NodeStage.noteConverged(on: run.node) }
-            guard let successor = result.successor else { return result }
+            guard let successor = result.successor else { return try await result.naming(leftOn: run.node) }
             tried = successor
         }
     }

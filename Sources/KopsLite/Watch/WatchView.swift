@@ -55,7 +55,7 @@ struct WatchView: Equatable {
             groups
             + (machines.map { machine in
                 var row = Self.row(machine.name, machine.role, board, now)
-                if let followed = board.report(of: "nodeup", on: machine.name)?.generation, followed < head {
+                if let followed = board.report(of: "nodeup", on: machine.name)?.runningGeneration, followed < head {
                     row.waits(for: head, after: followed)
                 }
                 if let launched, !launched.isEmpty {

@@ -96,12 +96,7 @@ actor StatusReporter: ConvergeObserver {
         status.isPackaged = program?.isPackaged == true ? true : nil
     }
 
-    func note(_ check: SettingsCheck.Outcome, of generation: Int) {
-        status.refusedGeneration = check.refusal == nil ? nil : generation
-        let earlier = (status.finishRefusals ?? [:]).filter { check.unasked.contains($0.key) }
-        let refusals = check.finishRefusals.merging(earlier) { new, _ in new }
-        status.finishRefusals = refusals.isEmpty ? nil : refusals
-    }
+    func note(_ check: SettingsCheck.Outcome, of generation: Int) { status.note(check, of: generation) }
 
     /// The generation whose settings the machine runs.
     var generation: Int? { status.runningGeneration }
@@ -199,8 +194,8 @@ actor StatusReporter: ConvergeObserver {
         guard let last = await Self.last(on: node) else { return }
         if let code = last.failure?.code, code == DisruptiveChange.code || code == TrialCode.waiting {
             hold = last.failure
-        } else if last.failure?.code != PodResolver.code {
-            // That one is advice; during a run, `validate` would take it for a failure.
+        } else if ![PodResolver.code, UndoRecord.warningCode].contains(last.failure?.code) {
+            // Those are advice; during a run, `validate` would take them for failures.
             latest = last.failure
         }
         showFailure()
@@ -216,6 +211,8 @@ actor StatusReporter: ConvergeObserver {
         status.kubernetesVersion = last.kubernetesVersion
         status.refusedGeneration = last.refusedGeneration
         status.finishRefusals = last.finishRefusals
+        status.finishAcceptances = last.finishAcceptances
+        status.unaskedPrograms = last.unaskedPrograms
     }
 
     /// A task that is being retried takes precedence over those that run.

@@ -44,7 +44,8 @@ enum NodeFootprint {
             "/var/lib/kopslite-gossip", "/var/lib/private/kopslite-gossip", UndoRecord.path, UndoRecord.copies,
             Fallback.path, NodePaths.spareCertificate, PendingReboot.ordered, PendingReboot.triedKernel,
             ServedLog.directory, MachineGateSite.path, NodeupUpgrade.state, NodePaths.workingManifests,
-            NodePaths.failedManifests, WarmStart.marker, FailedTasks.path, NodePaths.apiOutage,
+            NodePaths.failedManifests, WarmStart.marker, NodePaths.apiOutage, SettingsCheck.memory,
+            "/var/lib/kopslite/failed-tasks.json",
         ]
 
     static let controlPlaneFiles: [FilePath] =

@@ -16,7 +16,11 @@ extension ClusterValidation {
 
     func healthWarnings() -> [ValidationReport.Problem] {
         runningReports.flatMap { report in
-            (report.health?.warnings ?? []).map { .init(kind: "Machine", name: report.instance, message: $0.summary) }
+            let unasked = (report.unaskedPrograms ?? [:]).sorted(by: <).prefix(4).map {
+                "\($0.key) was not asked about its new settings: \($0.value)".onOneLine
+            }
+            let messages = (report.health?.warnings ?? []).map(\.summary) + unasked
+            return messages.map { ValidationReport.Problem(kind: "Machine", name: report.instance, message: $0) }
         }
     }
 

@@ -39,6 +39,7 @@ package enum MachineReport {
         report.gossiped = nil
         report.isStandingBy = nil
         report.finishRefusals = nil
+        report.finishAcceptances = nil
         report.keysetRevisions = nil
         return report
     }

@@ -55,7 +55,7 @@ package struct NodeDrain {
     @discardableResult
     package func uncordon(_ name: String, isReplaced: Bool = false) async throws -> Int? {
         let others =
-            [NodeAnnotation.reboot, TrialNode.holdAnnotation]
+            [NodeAnnotation.reboot, TrialNode.holdAnnotation, TrialNode.holdEndAnnotation]
             + (isReplaced ? [Self.needsUpdate, Trial.annotation, Trial.formerAnnotation] : [])
         return try await drain.takeBack(name, removing: others)
     }
@@ -63,10 +63,13 @@ package struct NodeDrain {
     /// Takes only the drain back, so that the node still leaves a change to the rolling update.
     package func takeBack(_ name: String) async throws { try await drain.takeBack(name) }
 
-    /// Names the kubelet settings that a node has to leave to a rolling update; `nil` for none.
-    package func hold(_ name: String, node: JSONValue?, settings: String?) async throws {
-        guard let node, node.annotation(TrialNode.holdAnnotation) != settings else { return }
-        var marks = [TrialNode.holdAnnotation: settings.map(JSONValue.string) ?? .null]
+    /// Names the kubelet settings that a node has to leave to the rolling update of a generation; `nil` for none.
+    package func hold(_ name: String, node: JSONValue?, settings: String?, of generation: Int) async throws {
+        let hold = [
+            TrialNode.holdAnnotation: settings, TrialNode.holdEndAnnotation: settings.map { _ in "\(generation)" },
+        ]
+        guard let node, hold.contains(where: { node.annotation($0.key) != $0.value }) else { return }
+        var marks = hold.mapValues { $0.map(JSONValue.string) ?? .null }
         marks[TurnCall.annotation] = settings == nil ? .some("released") : .some(.null)
         try await api.merge(["metadata": ["annotations": .object(marks)]], into: Self.path(name))
     }

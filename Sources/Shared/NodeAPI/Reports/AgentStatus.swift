@@ -55,6 +55,10 @@ public struct AgentStatus: Codable, Sendable, Equatable {
     package var refusedGeneration: Int?
     /// The words of the programs that would refuse their settings at the end of the upgrade, by their names.
     package var finishRefusals: [String: String]?
+    /// The programs that have run with those settings, and have not refused them.
+    package var finishAcceptances: [String]?
+    /// Why the last settings check could not ask programs, by their names.
+    package var unaskedPrograms: [String: String]?
     /// The release that nodeup installs, which is not its generation's while a worker waits for the control planes.
     package var kubernetesVersion: String?
     /// The last few generations with which the machine has worked, oldest first.
