@@ -118,7 +118,8 @@ struct PodSight: Sendable, Equatable {
         isOnLiveNode = pod.podNode == nil || node?.isLiveNode == true
         isOnReadyNode = pod.podNode == nil || node?.isReady == true
         isOnControlPlane = node?.isControlPlane == true
-        created = time(pod.member(at: "metadata.creationTimestamp")) ?? now
+        let created = time(pod.member(at: "metadata.creationTimestamp")) ?? now
+        self.created = created
         nodeJoined = time(node?.member(at: "metadata.creationTimestamp")) ?? 0
         leaving = time(pod.member(at: "metadata.deletionTimestamp")).map { now - $0 }
         // A node's clock may be ahead.

@@ -251,7 +251,8 @@ struct SettingsTrialTests {
         var old = machine.inputs
         old.config.files = [NodeFile(path: "/srv/a", mode: 0o644, contents: Data([1]))]
         new.config.files = [NodeFile(path: "/srv/a", mode: 0o644, contents: Data([stage == .serving ? 2 : 1]))]
-        let trial = trial(failing: ["/srv/a"]) { _ in await machine.node.change { $0.putDirectory("/srv/a") } }
+        let trial = trial(failing: ["/srv/a"]) { [machine] _ in await machine.node.change { $0.putDirectory("/srv/a") }
+        }
         let fallback = try await trial.fallback(to: old, before: new, stage: stage)
         #expect(await machine.node.effects.isEmpty, "the look changes nothing")
         _ = try await trial.run(new, keeping: fallback)
@@ -261,7 +262,10 @@ struct SettingsTrialTests {
     @Test mutating func noFaultCondemnsAReturnToTheWayBack() async throws {
         let fallback = Fallback(to: machine.inputs, earlierSymptoms: [])
         new.config = machine.inputs.config
-        _ = try await trial { _ in await machine.restart("kubelet.service", lifetime: 1) }.run(new, keeping: fallback)
+        _ = try await trial { [machine] _ in await machine.restart("kubelet.service", lifetime: 1) }.run(
+            new,
+            keeping: fallback
+        )
         #expect(said?.phase == .withdrawn)
     }
 
