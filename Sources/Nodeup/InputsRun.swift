@@ -70,6 +70,7 @@ struct InputsRun {
         }
         try await SealedInputs(node: node).write(inputs)
         var tasks = try NodeGraph.tasks(for: inputs)
+        if defersPackages { tasks = try DeferredPackages.removed(from: tasks, of: config) }
         let revocable = config.revocableTasks(among: tasks)
         var undo = try await UndoRecord.read(on: node)
         // An approved plan has to find the machine as it was.
@@ -83,7 +84,6 @@ struct InputsRun {
             try await source.fetch($0, for: inputs, from: store, to: node)
         }
         if !isFirstBoot { try await fetch(assets) }
-        if defersPackages { tasks = try DeferredPackages.removed(from: tasks, of: config) }
         if request.expected == nil, try await NodeStage(on: node) == .new {
             tasks = FirstImages.ordering(tasks, of: config, baked: baked)
         }

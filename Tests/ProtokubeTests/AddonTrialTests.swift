@@ -88,10 +88,14 @@ import Testing
         func run(for seconds: Int, restarting: Bool = false) async throws {
             for _ in 0..<seconds / 5 {
                 if restarting { restart() }
-                time.value = await api.time
-                for step in steps { try await step.converge(SilentObserver()) }
+                try await look()
                 try await api.tick()
             }
+        }
+
+        func look() async throws {
+            time.value = await api.time
+            for step in steps { try await step.converge(SilentObserver()) }
         }
 
         func count(_ setting: String) async -> Int { await api.made.count { $0.setting == setting } }
@@ -181,6 +185,15 @@ import Testing
         try await cluster.run(for: trouble == .slow ? 500 : 150)
         #expect(try await cluster.trial == nil)
         #expect(await cluster.api.pods.filter { $0.node != "n10" }.map(\.setting) == ["good", "good", "good"])
+    }
+
+    @Test func theTimeWithoutAControllerDoesNotCountAgainstAChange() async throws {
+        let cluster = try await Cluster(replicas: 2)
+        try await cluster.publish("good")
+        try await cluster.look()
+        await cluster.api.stall(for: AddonTrial.deadline + 1)
+        try await cluster.run(for: 150)
+        #expect(await cluster.api.settings == ["good", "good"])
     }
 
     @Test func aCorrectionGoesToThePodThatIsOnTrial() async throws {

@@ -121,6 +121,9 @@ actor RollingAPI: TrialCluster {
         for index in pods.indices where names.contains(pods[index].name) { pods[index].deleted = time }
     }
 
+    /// Lets time pass while no controller runs.
+    func stall(for seconds: Int) { time += seconds }
+
     /// Lets five seconds pass.
     func tick() throws {
         time += 5

@@ -52,7 +52,7 @@ package struct AddonTrial: Codable, Sendable, Equatable {
     /// By the names of the workloads that had a working pod; the others have nothing to lose.
     var parts: [String: Part] = [:]
     let began: Int
-    /// When the last node was chosen.
+    /// When the last node was chosen, or the trial was last seen to be held up by something else.
     var chosen: Int
 
     /// How long the first pod has to stay ready.
@@ -84,9 +84,13 @@ package struct AddonTrial: Codable, Sendable, Equatable {
                 if let fault = pod.fault { return .fail("pod \(pod.name) on \(pod.node ?? "") \(fault)", pod: pod) }
             }
         }
-        guard areApplied, sights.allSatisfy({ $0.runs(digest) }) else { return .wait }
-        guard stage == .trying else { return sights.allSatisfy(hasRolled) ? .finish : .wait }
         var next = self
+        guard areApplied, sights.allSatisfy({ $0.runs(digest) }) else {
+            // No pod can start meanwhile, so this time does not count against the change.
+            if stage == .trying, now - chosen > Self.patience { next.chosen = now }
+            return next == self ? .wait : .become(next)
+        }
+        guard stage == .trying else { return sights.allSatisfy(hasRolled) ? .finish : .wait }
         let open = sights.filter { !hasPassed($0, at: now) }
         if open.isEmpty { next.stage = .rolling }
         for sight in open {

@@ -42,6 +42,7 @@ final class RolloutWatch {
     private var lastRound = Duration.zero
     private var client: (drain: NodeDrain, since: Duration)?
     private var builtIn: Set<SystemWorkloads.Name>?
+    private var signed: Generation?
 
     /// The published specs, with the machines that groups had launched at the last look.
     private(set) var cluster: ResolvedCluster
@@ -161,10 +162,16 @@ final class RolloutWatch {
     /// The workloads of the generation's built-in add-ons, which are read once.
     func builtInWorkloads() async throws -> Set<SystemWorkloads.Name> {
         if let builtIn { return builtIn }
-        let current = try await update.repository.generations(of: cluster.name).current()
-        let names = try await SystemWorkloads.builtIn(of: current)
+        let names = try await SystemWorkloads.builtIn(of: current())
         builtIn = names
         return names
+    }
+
+    private func current() async throws -> Generation {
+        if let signed { return signed }
+        let current = try await update.repository.generations(of: cluster.name).current()
+        signed = current
+        return current
     }
 
     /// Whether a program has run on a machine.
@@ -173,12 +180,18 @@ final class RolloutWatch {
         return (try? await cloud?.execute(command, in: machine, of: cluster.name))?.status == 0
     }
 
-    /// Throws if any machine has failed with the generation, or if it is no longer the current one.
+    /// Throws if any machine or add-on has failed with the generation, or if it is no longer the current one.
     func refuseFailures() async throws {
         try await refuseOtherGeneration()
         let existing = Set(try await machines().map(\.name))
         let board = try await StatusBoard.read(of: cluster.name, in: update.repository.store)
         for report in board.reports where existing.contains(report.instance) { try refuseFailure(in: report) }
+        // A new machine would get the pods of a change that has been stopped.
+        _ = try await asking { drain in
+            let failed = try await AddonChanges(of: current(), in: drain.api, cluster: cluster).failed
+            guard failed.isEmpty else { throw CommandFailure(reasons: failed.map(\.message)) }
+            return nil
+        }
     }
 
     func refuseOtherGeneration() async throws {

@@ -88,7 +88,7 @@ struct AddonsStep: Step {
         let generation = "\(set.generation) "
         var known = (working.value ?? [:]).filter { $0.key.hasPrefix(generation) }
         if let found = known[generation + key + digest] { return found }
-        let found = try await source.working(key, digest: digest, before: set)
+        let found = try await AddonHistory(source: source).working(key, digest: digest, before: set)
         known.updateValue(found, forKey: generation + key + digest)
         working.value = known
         return found

@@ -183,6 +183,25 @@ import Turns
         try await world.expectTidy(workers: 3)
     }
 
+    @Test("no machine is replaced while the change of an add-on is stopped")
+    func stoppedAddon() async throws {
+        var world = try await FleetWorld(workers: 2)
+        try await world.bench.edit(
+            "ig nodes",
+            "  nodeLabels:\n",
+            "  image: \(LocalProvider.images[1])\n  nodeLabels:\n"
+        )
+        try await world.succeed("\(Self.update) --yes")
+        let generation = try await world.bench.repository.generations(of: "demo.example.com").current()
+        let verdict: JSONValue = ["reason": "pod a crashes", "log": [], "workingGeneration": 1, "isTakenBack": false]
+        world.fleet.api["configmaps"] = [try await generation.inventory(ofProxyWith: verdict)]
+        for line in [Self.reconcile, Self.roll] {
+            let result = await world.run("\(line) --yes").exited(1)
+            #expect(result.notes.contains("has been stopped, since pod a crashes"), "\(result.text)")
+        }
+        #expect(await world.fleet.log.isEmpty)
+    }
+
     @Test("a budget that cannot be met is named with the pod, and nothing is deleted")
     func budget() async throws {
         let world = try await FleetWorld(workers: 2, rollingUpdate: "maxSurge: 1")

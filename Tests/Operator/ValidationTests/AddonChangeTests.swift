@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import Addons
 import Core
 import StateStore
 import Testing
@@ -15,17 +14,7 @@ import Testing
         )
         try await bench.succeed("update cluster demo.example.com --yes")
         let generation = try await bench.repository.generations(of: "demo.example.com").current()
-        let addon = try Addon(key: "kube-proxy", json: await generation.object(named: "addons/kube-proxy.json"))
-        var trial: JSONValue = ["stage": "trying", "parts": [:], "began": 0, "chosen": 0]
-        (trial["digest"], trial["verdict"]) = (.string(isCurrent ? addon.digest : "another"), verdict)
-        let record: JSONValue = ["owner": "cluster", "objects": [], "digest": "earlier", "trial": trial]
-        let text = String(decoding: try JSONValue.object(["addons": ["kube-proxy": record]]).encoded(), as: UTF8.self)
-        bench.kube["configmaps"] = [
-            [
-                "metadata": ["name": "kopslite-addons", "namespace": "kube-system"],
-                "data": ["inventory.json": .string(text)],
-            ]
-        ]
+        bench.kube["configmaps"] = [try await generation.inventory(ofProxyWith: verdict, isCurrent: isCurrent)]
         return await bench.run("validate cluster demo.example.com --wait 1m")
     }
 

@@ -4,14 +4,18 @@ import Core
 import NodeAPI
 import StateStore
 
-extension AddonSource {
+/// The add-ons of earlier generations.
+struct AddonHistory {
+    let source: AddonSource
+
     /// How many generations are searched for an add-on's last working objects.
     private static let depth = 200
 
     /// An add-on with a digest, from the newest generation that has it; `nil` if none that is intact has.
     ///
     /// The record in the cluster only chooses among what the operator has signed.
-    func working(_ key: String, digest: String, before set: Set) async throws -> TrialRun.Working? {
+    func working(_ key: String, digest: String, before set: AddonSource.Set) async throws -> TrialRun.Working? {
+        let clusterState = source.clusterState
         let boot = clusterState.boot
         let reader = GenerationReader(
             store: try clusterState.open(),
