@@ -69,7 +69,7 @@ import Testing
                 "metadata": ["name": "workload"], "spec": spec,
             ]
             var addon = Addon(name: "kube-proxy", objects: [map, edit(workload)])
-            if isMarked { addon = addon.copying(map, digest: setting) }
+            if isMarked { addon = addon.copying(map, digest: setting, original: "first") }
             var writer = GenerationWriter(
                 store: fixture.store,
                 layout: fixture.layout,

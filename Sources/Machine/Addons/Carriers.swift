@@ -11,6 +11,8 @@ extension Addon {
     package static let markAnnotation = "kopslite.io/configuration"
     /// On a ConfigMap that is named after its contents: the name of the one that it stands for.
     private static let copyAnnotation = "kopslite.io/copy-of"
+    /// Beside it: the digest of the contents with which pods have last read that one itself.
+    private static let originalAnnotation = "kopslite.io/original"
 
     private static let carriers: Set = [
         "amazon-vpc", "calico", "cilium", "flannel", "kindnet", "kube-dns", "kube-network-policies", "kube-proxy",
@@ -32,13 +34,22 @@ extension Addon {
             && object.annotation(ownStrategyAnnotation) == nil
     }
 
-    /// The ConfigMaps of which its pods read copies.
-    package var copied: Set<String> { Set(objects.compactMap { $0.annotation(Self.copyAnnotation) }) }
+    /// The ConfigMaps of which its pods read copies, with the digests of their contents before the first copy.
+    package var originals: [String: String] {
+        var digests: [String: String] = [:]
+        for object in objects {
+            guard let name = object.annotation(Self.copyAnnotation) else { continue }
+            digests[name] = object.annotation(Self.originalAnnotation)
+        }
+        return digests
+    }
 
     /// The add-on with a copy of a ConfigMap, which its pods read instead; the original stays for other readers.
-    package func copying(_ map: JSONValue, digest: String) -> Addon {
+    package func copying(_ map: JSONValue, digest: String, original: String) -> Addon {
         let name = "\(map.objectName)-\(digest.prefix(10))"
-        let marks = JSONValue.object([Self.copyAnnotation: .string(map.objectName)])
+        let marks = JSONValue.object([
+            Self.copyAnnotation: .string(map.objectName), Self.originalAnnotation: .string(original),
+        ])
         var result = renaming([map.objectName: name])
         result.objects.append(map.overlaid(with: ["metadata": ["name": .string(name), "annotations": marks]]))
         return result
@@ -46,11 +57,11 @@ extension Addon {
 
     /// The add-on with pods that read the originals.
     package var withoutCopies: Addon {
-        var originals: [String: String] = [:]
+        var names: [String: String] = [:]
         for object in objects {
-            if let original = object.annotation(Self.copyAnnotation) { originals[object.objectName] = original }
+            if let original = object.annotation(Self.copyAnnotation) { names[object.objectName] = original }
         }
-        var result = renaming(originals)
+        var result = renaming(names)
         result.objects.removeAll { $0.annotation(Self.copyAnnotation) != nil }
         return result
     }

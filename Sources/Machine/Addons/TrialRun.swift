@@ -99,7 +99,7 @@ package struct TrialRun: Sendable {
         }
         guard trial.verdict?.isTakenBack == true else {
             // The old pods may read the originals.
-            let copied = addon.copied
+            let copied = addon.originals.keys
             let objects = addon.objects.filter { $0["kind"] != "ConfigMap" || !copied.contains($0.objectName) }
             let isMoving = trial.verdict == nil || !isKnown
             return Course(objects: paced(objects, of: digest, by: trial, sights), isMoving: isMoving)

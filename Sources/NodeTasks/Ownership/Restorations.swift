@@ -84,11 +84,18 @@ extension UndoRecord {
         entries = entries.filter { name, entry in
             !lasting.contains(name) && abs(now.timeIntervalSince(entry.left?.since ?? now)) < Self.warningPeriod
         }
+        for (name, entry) in entries where entry.left != nil {
+            // Somebody has put it right.
+            guard let file = entry.file, try await node.trace(of: FilePath(file.path))?.digest == file.before else {
+                continue
+            }
+            entries[name] = nil
+        }
         for (name, entry) in withdrawn(from: tasks) {
             let remains = try await remains(of: entry, named: name, besides: tasks, on: node)
             let hasFailed = report.tasks.contains { $0.id.name == name && !$0.isAsDeclared }
             switch remains {
-            case .left(let reason): entries[name] = Entry(left: Left(reason: reason, since: now))
+            case .left(let reason): entries[name] = Entry(file: entry.file, left: Left(reason: reason, since: now))
             case .nothing where !hasFailed: entries[name] = nil
             case .unfinished(let reason) where !report.failed:
                 entries[name] = reason.map { Entry(left: Left(reason: $0, since: now)) }
@@ -129,7 +136,10 @@ extension UndoRecord {
         guard let file = entry.file, !Self.isManaged(FilePath(file.path), by: tasks) else { return .unfinished(nil) }
         let present = try await node.trace(of: FilePath(file.path))?.digest
         if file.isForeign(present) {
-            let copy = entry.restorations.first?["file"]?["source"]?.string.map { ", and its original is \($0)" }
+            let saved = entry.restorations.first?["file"]
+            let copy = saved?["source"]?.string.map {
+                "; its original, which had mode \(saved?["mode"]?.string ?? ""), is \($0)"
+            }
             return .left("\(file.path) stays, since somebody else has changed it\(copy ?? "")")
         }
         if present == file.before { return name == Self.name(of: FilePath(file.path)) ? .nothing : .unfinished(nil) }

@@ -76,7 +76,8 @@ package struct UndoRecord: Codable, Equatable {
             .permanent,
             code: "not-restored",
             "nodeup has not restored everything: \(reasons.joined(separator: "; "))",
-            hint: "correct that by hand, or replace the machine; the first run after a day drops this warning"
+            hint:
+                "correct that by hand, or replace the machine; a run drops this warning once a file is as it was, and after a day in any case"
         )
     }
 

@@ -7,7 +7,8 @@ import KubeAPI
 /// Restarts the pods of an add-on when a ConfigMap changes that they read, by an annotation in their template.
 ///
 /// A workload gets its first mark with the first such change, and keeps a mark until the next one. So neither a new release of
-/// kopslite nor an add-on that is rendered again restarts a pod by itself.
+/// kopslite nor an add-on that is rendered again restarts a pod by itself. Where the add-on allows it, the new pods get
+/// a copy of the ConfigMap in the place of a mark, so that the old pods keep theirs.
 package struct ConfigurationMarks {
     /// On a ConfigMap, it says that the pods follow its changes by themselves.
     private static let exemption = "kopslite.io/reloaded"
@@ -19,8 +20,17 @@ package struct ConfigurationMarks {
     /// An add-on as it has to be published after an earlier generation of it.
     package func applied(to addon: Addon, after earlier: Addon) throws -> Addon {
         // A revert brings the copies of its generation along.
-        let (copied, addon, earlier) = (earlier.copied, addon.withoutCopies, earlier.withoutCopies)
+        let (originals, addon, earlier) = (earlier.originals, addon.withoutCopies, earlier.withoutCopies)
         let (before, after) = (Self.configMaps(of: earlier), Self.configMaps(of: addon))
+        let copiable = after.filter { identity, map in
+            let readers = addon.objects.filter { Workload($0)?.configMaps.contains { $0.identity == identity } == true }
+            guard addon.takesCopies, !readers.isEmpty, let old = before[identity], !isReloaded(map, in: addon) else {
+                return false
+            }
+            // Nobody waits for the old pods of other workloads, which would lose their copy.
+            return readers.allSatisfy(Addon.isPaced)
+                || originals[map.objectName] != nil && Self.contents(of: map) == Self.contents(of: old)
+        }
         var result = addon
         for (index, object) in addon.objects.enumerated() {
             guard let workload = Workload(object), let old = workload.counterpart(among: earlier.objects) else {
@@ -29,7 +39,7 @@ package struct ConfigurationMarks {
             // A ConfigMap that has left the add-on may stay in the cluster, and is deleted last if it does not.
             let read: [String] = workload.configMaps.map(\.identity).filter { identity in
                 guard let map = after[identity] else { return false }
-                return !isReloaded(map, in: addon)
+                return copiable[identity] == nil && !isReloaded(map, in: addon)
             }
             let contents: [JSONValue] = read.map { Self.contents(of: after[$0]) }
             let former: [JSONValue] = read.map { Self.contents(of: before[$0]) }
@@ -41,21 +51,11 @@ package struct ConfigurationMarks {
             // The pods may have reloaded something else since they have got this very mark.
             result.objects[index] = workload.marked(digest == old.mark ? digest.utf8.sha256 : digest)
         }
-        return try copying(in: result, after: before, copied: copied)
-    }
-
-    /// Gives the new pods a copy of each ConfigMap from its first change on, so that the old pods keep theirs.
-    private func copying(in addon: Addon, after before: [String: JSONValue], copied: Set<String>) throws -> Addon {
-        guard addon.takesCopies else { return addon }
-        var result = addon
-        for (identity, map) in Self.configMaps(of: addon).sorted(by: { $0.key < $1.key }) {
-            let readers = addon.objects.filter { Workload($0)?.configMaps.contains { $0.identity == identity } == true }
-            guard !readers.isEmpty, let old = before[identity], !isReloaded(map, in: addon) else { continue }
-            let contents = Self.contents(of: map)
-            // Nobody waits for the old pods of other workloads, which would lose their copy.
-            let isCopied =
-                contents == Self.contents(of: old) ? copied.contains(map.objectName) : readers.allSatisfy(Addon.isPaced)
-            if isCopied { result = result.copying(map, digest: try contents.encoded(pretty: false).sha256) }
+        for (identity, map) in copiable.sorted(by: { $0.key < $1.key }) {
+            let digest = try Self.digest(of: map)
+            let original = try originals[map.objectName] ?? Self.digest(of: before[identity])
+            // So a return to the first contents restarts no pod that has never left them.
+            if digest != original { result = result.copying(map, digest: digest, original: original) }
         }
         return result
     }
@@ -74,6 +74,10 @@ package struct ConfigurationMarks {
             maps[reference.identity] = object
         }
         return maps
+    }
+
+    private static func digest(of map: JSONValue?) throws -> String {
+        try contents(of: map).encoded(pretty: false).sha256
     }
 
     private static func contents(of map: JSONValue?) -> JSONValue {

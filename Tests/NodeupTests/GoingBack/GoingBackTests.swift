@@ -106,6 +106,16 @@ import Testing
         #expect(await machine.node.machine.text(at: FilePath(path)) == "mended by hand")
     }
 
+    @Test func theWarningEndsWhenSomebodyHasRestoredTheFile() async throws {
+        let machine = try await UsedMachine()
+        try await machine.converge(changed("files"))
+        for (contents, isNamed) in [("by hand", true), ("original", false)] {
+            await machine.node.change { $0.put(contents, at: UsedMachine.file) }
+            try await machine.converge(good)
+            #expect(try await (machine.warning()?.contains("which had mode 0640") == true) == isNamed)
+        }
+    }
+
     @Test func aSysctlThatTheKernelDoesNotTakeBackFailsNoRun() async throws {
         let machine = try await UsedMachine()
         var bad = good

@@ -84,9 +84,10 @@ struct ConfigurationMarkTests {
             copy.objectName.hasPrefix("a-") && Workload(changed.objects[1])?.configMaps.map(\.name) == [copy.objectName]
         )
         #expect(try marks.applied(to: new, after: changed) == changed, "it is rendered again")
-        let later = try marks.applied(to: old, after: changed)
+        let later = try marks.applied(to: carrier("later", pod: Self.readers[reader]), after: changed)
         #expect(later.objects.count == 3 && later.objects[2].objectName != copy.objectName)
         #expect(try marks.applied(to: changed, after: later) == changed, "a revert")
+        #expect(try marks.applied(to: old, after: later) == old, "a revert to the pods that read the original")
     }
 
     @Test func noCopyIsMadeForCiliumOrForPodsThatDoNotRoll() throws {
@@ -94,7 +95,9 @@ struct ConfigurationMarkTests {
         let cilium = try marks.applied(to: carrier("new", pod: pod, name: "cilium"), after: carrier("old", pod: pod))
         var new = carrier("new", pod: pod)
         new.objects[1]["spec"]?["updateStrategy"] = ["type": "OnDelete"]
-        #expect(try cilium.copied.isEmpty && marks.applied(to: new, after: carrier("old", pod: pod)).copied.isEmpty)
+        #expect(
+            try cilium.originals.isEmpty && marks.applied(to: new, after: carrier("old", pod: pod)).originals.isEmpty
+        )
     }
 
     @Test func everyPodNetworkIsACarrier() {

@@ -28,8 +28,8 @@ package struct AddonChanges: Sendable {
             if let verdict = trial?.verdict, !isOverruled {
                 failed.append(Self.problem(of: addon.name, verdict, in: cluster))
             } else if record.trial != nil || record.digest != addon.digest {
-                let place = trial == nil ? "has yet to begin" : trial?.stage == .trying ? "is on trial" : "is rolling"
-                let message = "the change of the add-on \(addon.name) \(place)"
+                let place = trial == nil ? "is not applied yet" : trial?.stage == .trying ? "is on trial" : "is rolling"
+                let message = "the add-on \(addon.name) of generation \(generation.number) \(place)"
                 unfinished.append(.init(kind: "Addon", name: addon.name, message: message))
             }
         }
@@ -41,7 +41,9 @@ package struct AddonChanges: Sendable {
         in cluster: ResolvedCluster
     ) -> ValidationReport.Problem {
         let remedy =
-            verdict.workingGeneration.map { "run \(cluster.advice.reverting(to: $0))" }
+            verdict.workingGeneration.map {
+                "the spec still has it, so correct that, or run \(cluster.advice.reverting(to: $0))"
+            }
             ?? "correct the spec, and run kopslite update cluster \(cluster.name) --yes"
         return .init(
             kind: "Addon",
