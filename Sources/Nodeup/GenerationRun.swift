@@ -34,6 +34,7 @@ struct GenerationRun {
         let sealed: NodeInputs?
         (sealed, loaded) = try await Self.load(with: loader, run, isAttended: isAttended)
         former = sealed?.boot == loader.boot ? sealed : nil
+        self.run.offered = loaded.inputs.config
         try loader.checkMachineKey()
         if sealed == nil,
             let note = try await ImageCheck(node: run.node).admit(to: loaded.inputs.config, isHurried: true)

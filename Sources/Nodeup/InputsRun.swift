@@ -23,6 +23,8 @@ struct InputsRun {
     var isFirstBoot = false
     /// Whether the packages that no pod needs are left to ``DeferredPackages``.
     var defersPackages = false
+    /// The store's newest configuration, for which the machine may have to wait.
+    var offered: NodeConfig?
 
     static func list(
         _ tasks: [any NodeTask],
@@ -91,6 +93,8 @@ struct InputsRun {
         let downloads = isFirstBoot ? DownloadTask.all(of: assets, usedBy: tasks, fetch: fetch) : []
         let list = NodeRun.list(of: inputs.boot.clusterName)
         try await undo.note(revocable, after: former?.config.settingTasks ?? [], of: list, on: node)
+        let leaving = config.declaredTasks.subtracting((offered ?? config).declaredTasks)
+        tasks = try await undo.sparing(leaving, among: tasks, on: node)
         let run = try await Self.list(downloads + tasks, of: inputs.boot, undoing: undo, on: node)
         await reporter.enter(.converging, "planning", inputs: inputs)
         var options = options

@@ -11,13 +11,14 @@ extension NodeConfig {
         fileTasks + sysctls.sorted(by: <).map { Declare.sysctl($0, $1, after: []) }
     }
 
+    /// Those and the spec's own tasks.
+    package var declaredTasks: Set<TaskID> { Set((tasks ?? []).map { TaskID($0.name) } + settingTasks.map(\.id)) }
+
     /// Those among a machine's tasks that come with a setting, and are undone when it goes.
     ///
     /// nodeup's own kernel settings are not: it drops one only to leave it to kube-proxy.
     package func revocableTasks(among all: [any NodeTask]) -> [any NodeTask] {
-        let names = Set(
-            (tasks ?? []).map { TaskID($0.name) } + settingTasks.map(\.id) + [.service(RegistryBuilder.sandbox)]
-        )
+        let names = declaredTasks.union([.service(RegistryBuilder.sandbox)])
         let places =
             [NodePaths.rootLogin, NodePaths.registryHosts, NodePaths.credentialProviders] + NodePaths.runtimePrograms
             + revocableSecrets.map { NodePaths.secrets.appending($0) }

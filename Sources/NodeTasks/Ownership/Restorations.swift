@@ -39,6 +39,29 @@ extension UndoRecord {
         }
     }
 
+    /// The same tasks, but those that are about to be withdrawn take a file as it is if somebody else has changed it.
+    package func sparing(
+        _ leaving: Set<TaskID>,
+        among tasks: [any NodeTask],
+        on node: any NodeReader
+    ) async throws -> [any NodeTask] {
+        var tasks = tasks
+        for case (let index, let task as FileTask) in tasks.enumerated() where leaving.contains(task.id) {
+            guard try await node.status(of: task.path)?.kind == .regular,
+                let present = try await node.trace(of: task.path)?.digest,
+                entries[Self.name(of: task.path)]?.file?.isForeign(present) == true
+            else { continue }
+            tasks[index] = FileTask(
+                task.path,
+                content: .file(task.path, sha256: present),
+                secret: true,
+                id: task.id,
+                after: task.after
+            )
+        }
+        return tasks
+    }
+
     /// A run of a list that also undoes the tasks that it no longer has.
     package func run(of tasks: [any NodeTask], as list: String, on node: any NodeWriter) async throws -> ListRun {
         let gone = withdrawn(from: tasks)

@@ -106,6 +106,17 @@ import Testing
         #expect(await machine.node.machine.text(at: FilePath(path)) == "mended by hand")
     }
 
+    @Test func suchAFileAlsoStaysWhileTheMachineWaitsForItsTurnToGoBack() async throws {
+        let machine = try await UsedMachine()
+        let bad = try changed("files")
+        try await machine.converge(bad)
+        await machine.node.change { $0.put("by hand", at: UsedMachine.file) }
+        #expect(try await !machine.apply(bad, awaiting: good).failed)
+        try await machine.converge(good)
+        #expect(await machine.node.machine.text(at: UsedMachine.file) == "by hand")
+        #expect(try await machine.warning()?.contains("\(UsedMachine.file) stays") == true)
+    }
+
     @Test func theWarningEndsWhenSomebodyHasRestoredTheFile() async throws {
         let machine = try await UsedMachine()
         try await machine.converge(changed("files"))

@@ -63,7 +63,11 @@ struct UsedMachine {
 
     /// nodeup's run, as a trial makes it.
     @discardableResult
-    func apply(_ inputs: NodeInputs, at now: Date = Fixture.now) async throws -> ConvergeReport {
+    func apply(
+        _ inputs: NodeInputs,
+        at now: Date = Fixture.now,
+        awaiting offered: NodeInputs? = nil
+    ) async throws -> ConvergeReport {
         var run = InputsRun(
             node: node,
             store: MemoryStore(),
@@ -72,6 +76,7 @@ struct UsedMachine {
             options: ConvergeOptions(width: 1, clock: SimulatedClock(), random: Seeded(1), now: { now })
         )
         run.runner = TestPrograms()
+        run.offered = offered?.config
         run.baked = inputs.config.assets.mapValues(\.sha256)
         return try await run.apply(inputs, isOnTrial: true)
     }
