@@ -37,7 +37,7 @@ enum NodeStage: Sendable {
         guard try await node.status(of: NodeInputs.path) != nil else { return false }
         if try await node.status(of: servingCertificate) != nil { return true }
         // The UID of a static pod is a digest, without hyphens.
-        return try await node.list(pods).contains { $0.legible.contains("-") }
+        return try await node.list(pods).contains { $0.text?.contains("-") == true }
     }
 
     /// Whether the machine has been a node, and a run has begun since it booted.
