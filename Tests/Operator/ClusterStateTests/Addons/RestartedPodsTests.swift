@@ -75,7 +75,7 @@ struct RestartedPodsTests {
         )
         let plan = try await bench.succeed(Self.preview)
         #expect(plan.contains("the pods of DaemonSet kube-system/kube-proxy restart"), "\(plan)")
-        #expect(plan.contains("kopslite.io/copy-of") && plan.contains("Corefile"), "\(plan)")
+        #expect(plan.contains("+ ConfigMap kube-system/kube-proxy-") && plan.contains("Corefile"), "\(plan)")
         try await bench.succeed(Self.update)
         let later = try await template(of: "kube-dns", in: bench)
         #expect(plan.contains("the pods of Deployment kube-system/coredns restart"), "\(plan)")
