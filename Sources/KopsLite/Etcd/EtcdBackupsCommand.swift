@@ -17,15 +17,17 @@ struct EtcdBackupsCommand: ContextCommand {
 
     func run(in context: CommandContext) async throws {
         let place = try await options.place(in: context)
-        let backups = try await place.backups.listCheckingChunks().sorted { $0.name > $1.name }
+        let record = try await place.intact(.record)?.value
+        let order = BackupOrder(try await place.backups.listCheckingChunks(), in: record)
+        let backups = order.backups
         var columns = BackupTable.columns
-        var rows = BackupTable.rows(backups, now: context.world.now)
+        var rows = BackupTable.rows(backups, in: record, now: context.world.now)
         if !rows.isEmpty, let copied = try await copied(backups, of: place, context) {
             columns.append("COPIED")
             rows = zip(rows, copied).map { $0 + [$1] }
         }
         if !rows.isEmpty { context.console.output(Table(columns, rows: rows, isSorted: false).text + "\n") }
-        context.console.line(BackupSummary(of: backups).text(now: context.world.now))
+        context.console.line(BackupSummary(of: order).text(now: context.world.now))
     }
 
     /// One word for each backup; `nil` if the cluster has no second store.

@@ -41,8 +41,8 @@ struct EtcdExportCommand: ContextCommand {
             let doubts = try await export.writeSealed(to: path, acceptsDifferences: acceptDifferences, now: now)
             for doubt in doubts { context.console.note("warning: \(doubt)") }
         }
-        let age = Age.text(now.timeIntervalSince(export.record.name.taken))
-        context.console.line("Wrote backup \(export.record.name), taken \(age) ago, to \(out)")
+        let age = Age.ago(now.timeIntervalSince(export.record.name.taken))
+        context.console.line("Wrote backup \(export.record.name), taken \(age), to \(out)")
         if plain {
             context.console.note("warning: the file is not sealed, and it is not enough to recover the cluster")
         }

@@ -46,7 +46,7 @@ struct EtcdStatusCommand: ContextCommand {
         }
         let backups = try await place.backups.listCheckingChunks()
         for line in try await restores(record, statuses, backups, place, context.world) { context.console.line(line) }
-        let health = BackupHealth(of: backups, begun: record.begun, now: context.world.now)
+        let health = BackupHealth(of: BackupOrder(backups, in: record), begun: record.begun, now: context.world.now)
         context.console.line("backups: \(health.summary.text(now: context.world.now))")
         if let fault = health.fault { context.console.line("backup problem: \(fault)") }
         if let request = try await place.registers.readReplaceable(.backupRequest).value, request.isOpen {

@@ -8,8 +8,7 @@ import FoundationEssentials
 ///
 /// Machines test an untested backup before any member stops.
 struct BackupSelection {
-    /// Newest first.
-    let backups: [StoredBackup]
+    let order: BackupOrder
     /// The cluster that the data must belong to; `nil` if it is unknown.
     let identity: String?
     /// The etcd release that will serve the data; `nil` if it is unknown.
@@ -26,13 +25,16 @@ struct BackupSelection {
     /// A backup with fewer keys than one in this many probably lacks data.
     private static let share: Int64 = 10
 
-    init(backups: [StoredBackup], identity: String?, release: String?, members: [MemberStatus]) {
-        self.backups = backups.sorted { $0.name > $1.name }
-        self.identity = identity
+    init(backups: [StoredBackup], record: ClusterRecord?, release: String?, members: [MemberStatus]) {
+        order = BackupOrder(backups, in: record)
+        identity = record?.id
         self.release = release
         interval = members.compactMap { $0.report?.backupInterval }.max() ?? BackupPolicy.standard.interval
         written = members.compactMap(\.lastServed).max()
     }
+
+    /// Newest first.
+    var backups: [StoredBackup] { order.backups }
 
     /// Why a backup cannot be restored; `nil` if no reason is known.
     func objection(to backup: StoredBackup) -> CommandFailure? {
@@ -53,7 +55,8 @@ struct BackupSelection {
     /// The newest backup that can be restored.
     var newest: StoredBackup? { backups.first { objection(to: $0) == nil } }
 
-    func newer(than backup: StoredBackup) -> [StoredBackup] { backups.filter { $0.name > backup.name } }
+    /// Why ``newest`` has to be confirmed by its name, and the backups to choose from.
+    var question: (reason: String, names: [BackupName])? { order.question { objection(to: $0) == nil } }
 
     /// Finds a backup by name.
     ///
@@ -83,8 +86,12 @@ struct BackupSelection {
         }
         // First, since the other refusals would offer a backup without saying that it is nearly empty.
         if let fuller = fuller(than: found) { throw choice(between: found, and: fuller, commands, lost: lost) }
-        if let last = backups.first, last.name.taken.timeIntervalSince(found.name.taken) > interval + Self.slack {
-            let age = Age.text(last.name.taken.timeIntervalSince(found.name.taken))
+        if let (reason, names) = question {
+            let choices = names.map { commands.restore($0, lost: lost) }
+            throw CommandFailure(reason, remedy: "choose by name: \(choices.joined(separator: ", or "))")
+        }
+        if let last = backups.first, abs(last.name.taken.timeIntervalSince(found.name.taken)) > interval + Self.slack {
+            let age = Age.text(abs(last.name.taken.timeIntervalSince(found.name.taken)))
             let reason = objection(to: last).map { " (\($0))" } ?? ""
             throw CommandFailure(
                 "the newest usable backup, \(found.name), is \(age) older than the newest one, \(last.name)\(reason)",
@@ -122,13 +129,14 @@ struct BackupSelection {
     /// may not have deleted on purpose.
     private func fuller(than found: StoredBackup) -> StoredBackup? {
         guard let epoch = found.record?.source.epoch else { return nil }
+        let newer = order.newer(than: found.name).map(\.name)
         return backups.first { other in
             guard let record = other.record, Self.dwarfs(other, found),
                 identity == nil || record.source.identity == identity
             else { return false }
             let isRecent = found.name.taken.timeIntervalSince(other.name.taken) < Retention.wantedAge
-            return other.name > found.name || other.name.description == refused
-                || record.source.epoch < epoch && isRecent
+            return newer.contains(other.name) || other.name.description == refused
+                || record.source.epoch < epoch && isRecent && !record.isImported
         }
     }
 
@@ -140,4 +148,11 @@ struct BackupSelection {
 
 extension StoredBackup {
     var keys: String { record?.snapshot.keys.map { "\($0)" } ?? "an unknown number of" }
+}
+
+extension CommandFailure {
+    /// A refusal to choose for the operator, who repeats the command with an option and one of some names.
+    package init(_ reason: String, choosing option: String, _ names: [some CustomStringConvertible]) {
+        self.init(reason, remedy: "add " + names.map { "\(option) \($0)" }.joined(separator: ", or "))
+    }
 }

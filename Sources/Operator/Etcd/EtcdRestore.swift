@@ -36,7 +36,7 @@ package struct EtcdRestore {
             + (arriving.map { [StoredBackup(name: $0.name, record: $0)] } ?? [])
         let choice = BackupSelection(
             backups: backups,
-            identity: record?.id,
+            record: record,
             release: try await release(record, in: repository),
             members: statuses
         )
@@ -61,7 +61,7 @@ package struct EtcdRestore {
         record: ClusterRecord,
         members: [MemberStatus]
     ) async throws -> String {
-        var choice = BackupSelection(backups: backups, identity: record.id, release: record.release, members: members)
+        var choice = BackupSelection(backups: backups, record: record, release: record.release, members: members)
         choice.refused = refused
         let lost = try await place.registers.readReplaceable(.command).value?.lost ?? []
         do {

@@ -6,9 +6,6 @@ package import EtcdRecords
 /// Machines never start a new cluster where backups exist, so this takes an operator. Every member that has reported
 /// counts as a voter, so that all of them stop before one starts with the backup.
 package struct RebuiltRecord: Sendable {
-    /// How many restores there may have been since the last backup; no volume may already hold data of the next epoch.
-    private static let margin = 100
-
     package let record: ClusterRecord
 
     /// Creates the record; `nil` if no member has reported.
@@ -33,7 +30,8 @@ package struct RebuiltRecord: Sendable {
             id: chosen.source.identity,
             founder: first
         )
-        record.epoch = (backups.compactMap { $0.record?.source.epoch }.max() ?? 1) + Self.margin
+        // There may have been restores since the last backup, and no volume may already hold data of the next epoch.
+        record.epoch = (backups.compactMap { $0.record?.source.epoch }.max() ?? 1) + BackupOrder.epochMargin
         record.incarnations = members.count
         record.members = Dictionary(
             uniqueKeysWithValues: members.enumerated().map { ($1, MemberRecord(incarnation: $0 + 1, state: .voter)) }

@@ -27,19 +27,21 @@ package struct RestorePlan {
 
     /// The chosen backup and all newer ones, each with why it is or is not restored.
     package func backups() -> [[String]] {
-        let newer = choice.newer(than: chosen).map {
+        // All of the cluster's own backups come before an imported one, and the newest stands for them.
+        let limit = chosen.record?.isImported == true ? 1 : Int.max
+        let newer = choice.order.newer(than: chosen.name).prefix(limit).map {
             ($0, "no: " + (choice.objection(to: $0)?.description ?? "another backup was named"))
         }
         return (newer + [(chosen, "yes; " + trust)]).map { backup, word in
             [
-                backup.name.description, "\(Age.text(now.timeIntervalSince(backup.name.taken))) ago",
+                backup.name.description, Age.ago(now.timeIntervalSince(backup.name.taken)),
                 "\(backup.name.revision)", backup.record?.snapshot.keys.map { "\($0)" } ?? "?", word,
             ]
         }
     }
 
     private var trust: String {
-        chosen.tried.map { "test restore succeeded \(Age.text(now.timeIntervalSince($0))) ago" } ?? "not tested yet"
+        chosen.tried.map { "test restore succeeded \(Age.ago(now.timeIntervalSince($0)))" } ?? "not tested yet"
     }
 
     // MARK: Steps
@@ -79,8 +81,8 @@ package struct RestorePlan {
 
     /// What else the operator should know.
     package func remarks() -> [String] {
-        let age = Age.text(now.timeIntervalSince(chosen.name.taken))
-        var remarks = ["changes made since the backup was taken \(age) ago will be lost"]
+        let age = Age.ago(now.timeIntervalSince(chosen.name.taken))
+        var remarks = ["changes made since the backup was taken \(age) will be lost"]
         if isNewest, !answering.isEmpty, answering.count < EtcdQuorum.majority(of: members.count) {
             remarks = [
                 "what \(answering.joined(separator: ", ")) still holds is backed up and restored instead; only if that"

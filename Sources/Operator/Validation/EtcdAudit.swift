@@ -63,10 +63,10 @@ struct EtcdAudit {
 
     /// A backup notes the request that it answers.
     func request(answeredBy backups: [StoredBackup]) async throws -> [String] {
-        let numbers = backups.compactMap { backup -> Int? in
+        let numbers = BackupOrder(backups).backups.compactMap { backup -> Int? in
             if case .asked(let number)? = backup.record?.reason { number } else { nil }
         }
-        guard let last = numbers.last, try await value(.backupRequest)?.answered ?? 0 < last else { return [] }
+        guard let last = numbers.first, try await value(.backupRequest)?.answered ?? 0 < last else { return [] }
         return [try isBehind(.backupRequest)]
     }
 

@@ -73,13 +73,13 @@ struct BackupCopier: Sendable {
             receipt: isMain ? try await kept.receipt() : nil
         )
         let before = last.value.flatMap { site.now() - $0.time < Self.recheck ? $0.copied : nil }
-        guard wanted != before, let identity = try await site.registers.read(.record)?.value.id else { return }
+        guard wanted != before, let record = try await site.registers.read(.record)?.value else { return }
 
         let second = SecondStore(in: try open(SecondStore.url(url, beside: site.clusterState.boot.store)))
         // Trouble with the specs and keys must not cost a backup.
         var trouble: (any Error)?
         if let receipt = wanted.receipt, receipt != before?.receipt || url != before?.url {
-            do { try await copy(receipt, of: identity, to: second) } catch { trouble = error }
+            do { try await copy(receipt, of: record.id, to: second) } catch { trouble = error }
         }
         if copies.value?.url != url { copies.value = (url, BackupCache(now: site.now)) }
         // With a witness of its own, since the objects have the same keys as in the state store.
@@ -87,7 +87,7 @@ struct BackupCopier: Sendable {
         var target = BackupStore(store: authenticated, layout: layout, etcdCluster: site.etcdCluster)
         target.cache = copies.value?.cache
         let isComplete = try await BackupMirror(from: source, to: target)
-            .pass(over: wanted.backups, of: identity, site.backupPolicy().retention, now: date())
+            .pass(over: wanted.backups, of: record.id, epoch: record.epoch, site.backupPolicy().retention, now: date())
         if let trouble { throw trouble }
         if isComplete { last.value = (wanted, site.now()) }
     }

@@ -30,6 +30,8 @@ struct RecoverClusterCommand: PlanningCommand {
     var from: String
     @Option(help: "The backup in the second store; defaults to the newest one that is not damaged.")
     var backup: String?
+    @Option(help: "The copy of the specs and keys in the second store; defaults to the newest one.")
+    var specs: String?
     @Flag(help: "Go on although the plan names differences, such as changes that are undone or a distrusted key.")
     var acceptDifferences = false
     @Option(help: "How long running control planes may take to offer newer specs and keys; defaults to 150s.")
@@ -44,6 +46,7 @@ struct RecoverClusterCommand: PlanningCommand {
 
     func validate() throws {
         if backup != nil, !from.contains("://") { throw ValidationError("--backup requires a second store in --from") }
+        if specs != nil, !from.contains("://") { throw ValidationError("--specs requires a second store in --from") }
     }
 
     func run(in context: CommandContext) async throws {
@@ -54,6 +57,7 @@ struct RecoverClusterCommand: PlanningCommand {
         var recovery = ClusterRecovery(of: name, in: repository, context.world)
         recovery.copyTimeout = wait?.duration ?? recovery.copyTimeout
         recovery.dropsBackupStores = withoutBackupStore
+        recovery.specs = specs
         let plan = try await recovery.plan(from: InputFile.expanded(from), backup: backup, note: console.note)
         for line in plan.summary(in: repository.store.url, now: context.world.now) + [""] { console.line(line) }
         if yes { try plan.refuseDifferences(unless: acceptDifferences) }

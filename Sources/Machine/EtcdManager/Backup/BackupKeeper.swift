@@ -55,20 +55,26 @@ public struct BackupKeeper: Sendable {
     /// - Parameters:
     ///   - members: The members to take a backup from.
     ///   - source: The cluster that the data belongs to.
+    ///   - origin: The backup from which the data has started.
     ///   - needed: Backups that are in use and must be kept; asked last, since a pass may take minutes.
     /// - Returns: What was done, and what failed.
     /// - Throws: ``StoreError`` if the backups cannot be listed.
     public func pass(
         of members: [BackupMember],
         source: BackupSource,
+        origin: ClusterRecord.Origin? = nil,
         needed: () async throws -> Set<BackupName> = { [] }
     ) async throws -> Pass {
         var pass = Pass(summary: BackupSummary(of: []))
-        if policy.isBackupDue(try await backups.list(), now: now()) {
+        func order() async throws -> BackupOrder {
+            BackupOrder(try await backups.list(), identity: source.identity, origin: origin)
+        }
+        if policy.isBackupDue(try await order(), of: source.epoch, own: attempts.lastScheduled, now: now()) {
             await attempt(&pass) {
                 $0.taken = try await attempts.run(.scheduled, pausingAtMost: policy.interval, now: now) {
                     try await taker.take(of: members, source: source, reason: .scheduled).name
                 }
+                attempts.lastScheduled = $0.taken
             }
         }
         if policy.isProofDue(try await backups.list(), now: now()) {
@@ -79,7 +85,7 @@ public struct BackupKeeper: Sendable {
             }
         }
         await attempt(&pass) {
-            let all = try await backups.list()
+            let all = try await order()
             var expired = policy.retention.expired(all, now: now(), needed: [])
             // Asking costs requests, which most passes can save.
             if !expired.isEmpty { expired = policy.retention.expired(all, now: now(), needed: try await needed()) }
@@ -87,9 +93,9 @@ public struct BackupKeeper: Sendable {
                 try await backups.delete(name)
                 $0.removed.append(name)
             }
-            $0.removed += try await backups.sweep(takenBefore: now().addingTimeInterval(-Self.garbageAge))
+            $0.removed += try await backups.sweep(takenBefore: all.confirmed(now()) - Self.garbageAge)
         }
-        pass.summary = BackupSummary(of: try await backups.list())
+        pass.summary = BackupSummary(of: try await order())
         return pass
     }
 

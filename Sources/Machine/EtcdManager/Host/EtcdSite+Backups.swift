@@ -26,6 +26,7 @@ extension EtcdSite {
         return try await keeper.pass(
             of: try await running(in: record),
             source: BackupSource(of: record),
+            origin: record.origin,
             needed: neededBackups
         )
     }

@@ -74,9 +74,9 @@ public struct StoreBackups: BackupVault {
     /// The newest backup of the recorded cluster that was taken before a step.
     public func taken(before step: String) async throws -> String? {
         let source = try await source()
-        return try await store.list().filter { backup in
+        return BackupOrder(try await store.list()).backups.first { backup in
             backup.record?.reason == .before(step) && backup.record?.source.epoch == source.epoch
-        }.map(\.name).max()?.description
+        }?.name.description
     }
 
     /// The digest of a backup's record; `nil` if that cannot be read.

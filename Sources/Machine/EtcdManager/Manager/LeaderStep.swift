@@ -272,6 +272,7 @@ extension LeaderStep {
         case .endRestore(let restore):
             record.operation = nil
             record.lastCommand = restore.command
+            record.origin = ClusterRecord.Origin(backup: restore.backup, epoch: record.epoch)
         case .recordFounder(let member, let etcdID):
             record.members[member]?.etcdID = etcdID
             record.members[member]?.state = .voter

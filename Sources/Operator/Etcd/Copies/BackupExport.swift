@@ -15,9 +15,12 @@ package struct BackupExport {
 
     /// Chooses the named backup, or else the newest one that is not known to be damaged.
     package init(_ name: String?, of place: EtcdPlace, in repository: ClusterRepository) async throws {
-        let identity = try await place.registers.readReplaceable(.record).value?.id
+        let cluster = try await place.registers.readReplaceable(.record).value
         let backups = try await place.backups.listCheckingChunks()
-        let choice = BackupSelection(backups: backups, identity: identity, release: nil, members: [])
+        let choice = BackupSelection(backups: backups, record: cluster, release: nil, members: [])
+        if name == nil, let (reason, names) = choice.question {
+            throw CommandFailure(reason, choosing: "--backup", names)
+        }
         guard let record = try (name.map { try choice.named($0, place.commands) } ?? choice.newest)?.record else {
             throw CommandFailure(
                 "etcd \(place.etcdCluster) of \(place.clusterName) has no usable backup",

@@ -91,10 +91,10 @@ package struct DeletionLoss {
         for etcd in EtcdClusterConfig.names {
             let keys = try await store.list(ClusterLayout(clusterName: name).backups(of: etcd))
             let names = keys.filter { $0.parts.last == "meta.json" }.compactMap { BackupName($0.parts[4]) }
-            guard let newest = names.max() else { continue }
-            let age = Age.text(now.timeIntervalSince(newest.taken))
+            guard let newest = names.filter({ $0.taken <= now }).max() ?? names.max() else { continue }
+            let age = Age.old(now.timeIntervalSince(newest.taken))
             summaries.append(
-                ("\(Count.of(names.count, "backup")) of etcd \(etcd)", "the newest, \(newest), is \(age) old")
+                ("\(Count.of(names.count, "backup")) of etcd \(etcd)", "the newest, \(newest), is \(age)")
             )
         }
         return summaries

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package import ClusterState
 package import Foundation
-import StateStore
+package import StateStore
 
 /// The sealed copy of a cluster's specs and keys in its store, which control planes keep and pass on to a second store.
 package struct RecoveryCopy {
@@ -53,6 +53,12 @@ package struct RecoveryCopy {
                 "the copy of the specs and keys for a recovery is outdated, until the next update with --yes writes it: "
                 + CommandFailure.reason(of: error)
         }
+    }
+
+    /// Makes the next copy later than one that is elsewhere, by a receipt that confirms no copy.
+    package func countOn(from name: RecoveryCopyName) async throws {
+        let receipt = RecoveryReceipt(for: [], named: name)
+        try await store.write(receipt.encoded(), to: layout.recoveryReceipt(), when: .always)
     }
 
     /// The newest copy that opens and is what its name says; `nil` if the store has none.

@@ -7,6 +7,8 @@ package import StateStore
 /// A backup of etcd outside of the state store.
 package struct SavedSnapshot {
     package let record: BackupRecord
+    /// The backups beside it in a second store, whose epochs a recovery has to exceed.
+    package var neighbours: [StoredBackup] = []
     /// A path or a store's URL, for messages.
     private let origin: String
     private let pieces: SnapshotPieces
@@ -37,6 +39,7 @@ package struct SavedSnapshot {
     /// Stores it, sealed to today's keys; one that is about to be restored needs a new name, or it might be pruned first.
     package func upload(to place: EtcdPlace, with keyring: Keyring, renamedAt now: Date?) async throws -> BackupRecord {
         var copy = record
+        copy.member = BackupRecord.importer
         if let now {
             copy.name = BackupName(taken: now, revision: record.name.revision)
             copy.taken = now.formatted(.iso8601)

@@ -45,7 +45,13 @@ package struct SiteRecovery {
     /// Writes the store, publishes and joins; returns the cluster's name.
     ///
     /// A refusal tells the operator to repeat `command` with a further option.
-    package func run(from source: String, acceptsDifferences: Bool, as command: String) async throws -> String {
+    package func run(
+        from source: String,
+        backup: String? = nil,
+        specs: String? = nil,
+        acceptsDifferences: Bool,
+        as command: String
+    ) async throws -> String {
         let given = try host.repository(keyringPath)
         let name = try clusterName(of: source)
         let hasStore = FileManager.default.fileExists(atPath: LocalStore.directory)
@@ -60,8 +66,9 @@ package struct SiteRecovery {
             hasStore
             ? given
             : try await Rehearsal(beside: given).repository(keyringFile: file, keyringDirectory: world.keyringDirectory)
-        let plan = try await recovery(of: name, in: empty)
-            .plan(from: source, backup: nil, note: host.note)
+        var planner = recovery(of: name, in: empty)
+        planner.specs = specs
+        let plan = try await planner.plan(from: source, backup: backup, note: host.note)
         let cluster = try await plan.rehearsal.resolved(name)
         let former = try FormerControlPlane(of: cluster)
         try await former.refuseWhileRunning(by: plan.rehearsal, world)

@@ -39,6 +39,8 @@ package struct ClusterRecovery {
         /// The specs, keys and secrets that are still in the store, but not in the source.
         fileprivate let leftovers: [StoreKey]
         fileprivate let members: [String]
+        /// The latest copy of the specs elsewhere, from whose time the next one counts on; `nil` if the store has its own.
+        fileprivate let predecessor: RecoveryCopyName?
     }
 
     /// What may still have etcd's data.
@@ -56,6 +58,8 @@ package struct ClusterRecovery {
     package var dropsBackupStores = false
     /// Whether the caller makes sure that no enrolled control plane is left, so that the next one restores the backup.
     package var replacesEnrolled = false
+    /// The name of the copy of the specs and keys in a second store; `nil` for the newest.
+    package var specs: String?
 
     private let name: String
     private let repository: ClusterRepository
@@ -124,28 +128,48 @@ package struct ClusterRecovery {
         }
         let cluster = try await rehearsal.repository.resolved(name)
         let controlPlanes = reports.filter { survivors?.running.contains($0.instance) == true }
+        let secondStores = Set(cluster.secondStores(beside: base.url).values).sorted()
+        let latest = kept == nil ? try await latestTime(in: secondStores, with: own, note: note) : nil
         return Plan(
             rehearsal: rehearsal.repository,
             generation: state.generation,
             saved: Date(timeIntervalSince1970: Double(state.time)),
             survivors: survivors?.text,
             restores: survivors == nil && !isEnrolled,
-            secondStores: Set(cluster.secondStores(beside: base.url).values).sorted(),
+            secondStores: secondStores,
             differences: differences,
             newerKeysets: try await newerKeysets(in: controlPlanes, than: rehearsal.repository),
             // Beside a backup, no machine with a blank volume founds an empty cluster.
             snapshot: isRunning ? nil : try await source.snapshot(rehearsal.keyring),
             entries: rehearsal.entries,
             leftovers: leftovers,
-            members: cluster.etcd.etcdMembers.map(\.name)
+            members: cluster.etcd.etcdMembers.map(\.name),
+            predecessor: latest.map { RecoveryCopyName(generation: state.generation, time: $0) }
         )
+    }
+
+    /// The time of the latest copy of the specs and keys in some second stores, none of which a recovery depends on.
+    private func latestTime(in urls: [String], with keyring: Keyring, note: (String) -> Void) async throws -> Int? {
+        var times: [Int] = []
+        for url in urls {
+            do {
+                let store = SecondStore(in: try world.store(at: SecondStore.url(url, beside: base.url)))
+                guard try await !RecoveryMirror(in: store, layout: layout).list().isEmpty else { continue }
+                times.append(try await RecoverySource(store: store, backup: nil, with: keyring).state.time)
+            } catch let error where !(error is CancellationError) {
+                note("warning: the copies in \(url) cannot be read from here: \(CommandFailure.reason(of: error))")
+            }
+        }
+        return times.max()
     }
 
     private func source(at origin: String, backup: String?, with keyring: Keyring) async throws -> RecoverySource {
         guard origin.contains("://") else { return try await RecoverySource(file: origin, with: keyring) }
         do {
             let store = SecondStore(in: try world.store(at: SecondStore.url(origin, beside: base.url)))
-            return try await RecoverySource(store: store, backup: backup, with: keyring)
+            let source = try await RecoverySource(store: store, backup: backup, specs: specs, with: keyring)
+            try source.requireOrder(now: world.now)
+            return source
         } catch let error as StoreError {
             throw CommandFailure(
                 "--from cannot be read: \(error)",
@@ -171,12 +195,15 @@ package struct ClusterRecovery {
         }
         for (key, bytes) in plan.entries.dropLast() { try await base.write(bytes, to: key, when: .always) }
         progress("write generation \(plan.generation) with its specs and keys")
+        if let name = plan.predecessor { try await RecoveryCopy(of: self.name, in: repository).countOn(from: name) }
         if let snapshot = plan.snapshot {
             let place = EtcdPlace(name, EtcdClusterConfig.names[0], in: repository.store)
             let keyring = try await repository.currentKeyring(of: name)
             let record = try await snapshot.upload(to: place, with: keyring, renamedAt: plan.restores ? world.now : nil)
             progress("import backup \(snapshot.record.name)" + (plan.restores ? " as \(record.name)" : ""))
-            if plan.restores { try await orderRestore(of: record, in: place, by: plan.members) }
+            if plan.restores {
+                try await orderRestore(of: record, after: snapshot.neighbours, in: place, by: plan.members)
+            }
         }
         // validate would take the tickets that were lost with the store for the work of an intruder.
         let list = MachineAddresses(store: repository.store, layout: layout)
@@ -310,11 +337,16 @@ package struct ClusterRecovery {
     }
 
     /// The control planes that are to come test the backup and start from it, as after the loss of all volumes.
-    private func orderRestore(of backup: BackupRecord, in place: EtcdPlace, by members: [String]) async throws {
+    private func orderRestore(
+        of backup: BackupRecord,
+        after earlier: [StoredBackup],
+        in place: EtcdPlace,
+        by members: [String]
+    ) async throws {
         var command = OperatorCommand(id: "recovery-\(backup.name)", restore: "\(backup.name)", lost: members)
         command.digest = try backup.digest()
         let last = try await place.registers.readReplaceable(.command).value
-        let backups = try await place.backups.list()
+        let backups = try await place.backups.list() + earlier
         guard let rebuilt = RebuiltRecord(backup, among: backups, members: members, command: command, last: last) else {
             throw CommandFailure("the spec of \(name) has no member of etcd")
         }

@@ -14,15 +14,15 @@ extension ClusterRecovery.Plan {
     }
 
     package func summary(in store: String, now: Date) -> [String] {
-        let age = Age.text(now.timeIntervalSince(saved))
+        let age = Age.ago(now.timeIntervalSince(saved))
         var lines = [
-            "\(store.prefix { $0 != "?" }) gets generation \(generation) with its specs and keys, saved \(age) ago."
+            "\(store.prefix { $0 != "?" }) gets generation \(generation) with its specs and keys, saved \(age)."
         ]
         if let survivors {
             lines.append("The cluster still has \(survivors), so etcd keeps its data and no backup is restored.")
         }
         if let backup {
-            let taken = "backup \(backup.name), taken \(Age.text(now.timeIntervalSince(backup.name.taken))) ago"
+            let taken = "backup \(backup.name), taken \(Age.ago(now.timeIntervalSince(backup.name.taken)))"
             let restore = "kopslite etcd restore \(backup.source.clusterName)"
             lines.append(
                 restores

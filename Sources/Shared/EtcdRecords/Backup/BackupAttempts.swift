@@ -32,12 +32,19 @@ public final class BackupAttempts: Sendable {
     private struct State {
         var streaks: [Work: FailureStreak] = [:]
         var untried: [BackupName: Int] = [:]
+        var lastScheduled: BackupName?
     }
 
     private let state = Mutex(State())
 
     /// Creates an instance without failures.
     public init() {}
+
+    /// The last scheduled backup that this process has taken.
+    package var lastScheduled: BackupName? {
+        get { state.withLock { $0.lastScheduled } }
+        set { state.withLock { $0.lastScheduled = newValue } }
+    }
 
     /// Does some work, unless it failed recently: then it throws the last error again, so that the problem stays
     /// visible.

@@ -34,6 +34,16 @@ public struct ClusterRecord: Codable, Sendable, Equatable {
     public var commandNumber: Int?
     /// The last refused restore, unless another one was started since.
     public var refusal: RestoreRefusal?
+    /// The last restore that has served.
+    public var origin: Origin?
+
+    /// The backup from which an epoch has started, which is the newest until that epoch has one of its own.
+    public struct Origin: Codable, Sendable, Equatable {
+        package let backup: String
+        package let epoch: Int
+
+        package init(backup: String, epoch: Int) { (self.backup, self.epoch) = (backup, epoch) }
+    }
 
     /// Creates the record of a new cluster with one member.
     public init(clusterName: String, etcdCluster: String, id: String, founder: String, begun: String? = nil) {

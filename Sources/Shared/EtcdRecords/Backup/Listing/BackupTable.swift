@@ -8,8 +8,8 @@ public enum BackupTable {
     public static let columns = ["NAME", "REASON", "TAKEN", "REVISION", "KEYS", "SIZE", "PROVEN"]
 
     /// One row per backup, newest first.
-    public static func rows(_ backups: [StoredBackup], now: Date) -> [[String]] {
-        backups.sorted { $0.name > $1.name }.map { backup in
+    public static func rows(_ backups: [StoredBackup], in record: ClusterRecord? = nil, now: Date) -> [[String]] {
+        BackupOrder(backups, in: record).backups.map { backup in
             let snapshot = backup.record?.snapshot
             return [
                 backup.name.description,
@@ -28,7 +28,7 @@ public enum BackupTable {
         return backup.tried.map { ago($0, now) } ?? "never tested"
     }
 
-    private static func ago(_ date: Date, _ now: Date) -> String { "\(Age.text(now.timeIntervalSince(date))) ago" }
+    private static func ago(_ date: Date, _ now: Date) -> String { Age.ago(now.timeIntervalSince(date)) }
 
     /// Formats bytes in the largest binary unit that gives at least 1, with one decimal.
     package static func size(_ bytes: Int64) -> String {

@@ -3,7 +3,7 @@ public import FoundationEssentials
 
 /// A backup's name: when it was taken, to the second in UTC, and its newest revision.
 ///
-/// - Shape: `20261125T221500Z-000123`, so that names sort by time.
+/// - Shape: `20261125T221500Z-000123`, so that names sort by the clock that has given them.
 public struct BackupName: Sendable, Hashable, Comparable, CustomStringConvertible {
     /// The name as text.
     public let description: String

@@ -45,6 +45,12 @@ public struct BackupRecord: Codable, Sendable, Equatable {
         self.chunks = chunks
         self.encryption = encryption
     }
+
+    /// The ``member`` of a backup that has come from a file or another store.
+    package static let importer = "imported"
+
+    /// Whether it has come from a file or another store; release 0.5.0 says that of a sealed file only in the reason.
+    package var isImported: Bool { member == Self.importer || reason.description.hasPrefix("before: restore of ") }
 }
 
 /// The cluster that a backup belongs to.

@@ -40,11 +40,12 @@ public struct BackupStore: Sendable {
 
     // MARK: Reading
 
-    /// Lists all backups, oldest first, including damaged ones.
+    /// Lists all backups by name, including damaged ones; which is the newest, ``BackupOrder`` says.
     ///
     /// - Throws: ``StoreError``.
-    public func list() async throws -> [StoredBackup] {
-        let found = try await objects()
+    public func list() async throws -> [StoredBackup] { try await list(objects()) }
+
+    func list(_ found: [BackupName: Set<String>]) async throws -> [StoredBackup] {
         let names = found.filter { $0.value.contains(Self.recordName) }.keys.sorted()
         let keys = try names.flatMap { name in
             let proof = found[name]?.contains(Self.proofName) == true
@@ -267,6 +268,12 @@ extension BackupStore {
         }
         // A backup that is pruned meanwhile loses its record first.
         return backups.filter { found[$0.name]?.contains(Self.recordName) == true }
+    }
+
+    /// Orders the copies that a second store has of the etcd cluster with an identity, and checks their chunks.
+    package func copies(of identity: String) async throws -> BackupOrder {
+        let copies = try await listCheckingChunks().filter { $0.record?.source.identity == identity }
+        return BackupOrder(copies: copies, note: try await LineNote.last(of: copies, in: self, listed: objects()))
     }
 }
 

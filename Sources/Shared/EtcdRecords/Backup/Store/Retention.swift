@@ -40,32 +40,49 @@ public struct Retention: Codable, Sendable, Equatable {
         days.map { Retention(hourly: min($0, 7) * 24, daily: $0, monthly: 0) } ?? .standard
     }
 
-    /// The backups that can be deleted, oldest first.
-    ///
-    /// Never deleted are the newest backups (``newest``), the newest proven one, those in use, unscheduled ones younger
-    /// than ``wantedAge``, and those dated in the future, since a clock was wrong and they could be anything. Nor
-    /// are those that a newer release has written.
-    ///
-    /// - Parameters:
-    ///   - backups: All backups in the store, in any order.
-    ///   - now: The time.
-    ///   - needed: Backups in use, such as by a restore.
-    /// - Returns: Their names.
+    /// The backups of a state store that can be deleted, as far as they show that without the cluster's record.
     public func expired(_ backups: [StoredBackup], now: Date, needed: Set<BackupName>) -> [BackupName] {
-        let past = backups.filter { $0.name.taken <= now && $0.damage?.isNewer != true }.sorted { $0.name > $1.name }
-        var kept = needed
-        kept.formUnion(best(of: past, by: \.hour, count: hourly))
-        kept.formUnion(best(of: past, by: \.day, count: daily))
-        kept.formUnion(best(of: past, by: \.month, count: monthly))
-        kept.formUnion([past.first, past.first { $0.proofStatus == .proven }].compactMap { $0?.name })
-        kept.formUnion(past.filter { $0.proofStatus != .failed }.prefix(Self.newest).map(\.name))
-        kept.formUnion(past.filter { Self.isWanted($0, now: now) }.map(\.name))
-        return past.map(\.name).filter { !kept.contains($0) }.reversed()
+        expired(BackupOrder(backups), now: now, needed: needed)
     }
 
-    private static func isWanted(_ backup: StoredBackup, now: Date) -> Bool {
-        guard let reason = backup.record?.reason, reason != .scheduled else { return false }
-        return now.timeIntervalSince(backup.name.taken) < wantedAge
+    /// The backups that can be deleted, by name.
+    ///
+    /// Never deleted are the newest backups (``newest``) and their rivals, the newest proven one, those in use,
+    /// unscheduled ones younger than ``wantedAge``, and those dated after the time that the newest confirm, since a clock
+    /// may be wrong. Nor are those that a newer release has written.
+    package func expired(_ order: BackupOrder, now: Date, needed: Set<BackupName>) -> [BackupName] {
+        let (all, present) = (order.backups, order.confirmed(now))
+        let past = all.filter { $0.name.taken <= present && $0.damage?.isNewer != true }
+        var kept = needed.union(order.rivals.map(\.name))
+        // In both orders, so that a backup with a wrong date does not take the place of the one that has it rightly.
+        kept.formUnion(bestOfSpans(past) + bestOfSpans(past.sorted { $0.name > $1.name }))
+        kept.formUnion(all.prefix(Self.newest).map(\.name))
+        kept.formUnion(all.map(\.name).filter { $0.taken <= now }.sorted().suffix(1))
+        kept.formUnion(all.filter { $0.proofStatus != .failed }.prefix(Self.newest).map(\.name))
+        // The second is the one by which ``BackupHealth`` judges.
+        let proven = all.filter { $0.proofStatus == .proven }.map(\.name)
+        kept.formUnion([proven.first, proven.filter { $0.taken <= now }.max()].compactMap(\.self))
+        // The week ends by the backups of a whole day, and begins no earlier than any older backup was taken.
+        let end = best(of: past, by: \.hour, count: min(hourly, 24)).map(\.taken).reduce(present, min)
+        var beginning = Date.distantPast
+        for backup in all.reversed() where backup.name.taken <= now {
+            if backup.record?.isImported == false { beginning = max(beginning, backup.name.taken) }
+            guard let reason = backup.record?.reason, reason != .scheduled else { continue }
+            if end.timeIntervalSince(max(beginning, backup.name.taken)) < Self.wantedAge { kept.insert(backup.name) }
+        }
+        return past.map(\.name).filter { !kept.contains($0) }.sorted()
+    }
+
+    /// Whether the counts explain that a backup is gone, of which only the name is known.
+    package func explainsAbsence(of name: BackupName, among backups: [StoredBackup], now: Date) -> Bool {
+        let past = (backups + [StoredBackup(name: name, record: nil)])
+            .filter { $0.name.taken <= now && $0.damage?.isNewer != true }.sorted { $0.name > $1.name }
+        return name.taken <= now && name != past.first?.name && !bestOfSpans(past).contains(name)
+    }
+
+    private func bestOfSpans(_ backups: [StoredBackup]) -> [BackupName] {
+        best(of: backups, by: \.hour, count: hourly) + best(of: backups, by: \.day, count: daily)
+            + best(of: backups, by: \.month, count: monthly)
     }
 
     /// The most trusted and then newest backup of each span, for the newest spans that have any; `backups` are newest
