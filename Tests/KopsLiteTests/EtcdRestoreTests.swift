@@ -80,6 +80,40 @@ import Testing
         #expect(command.restore == full.description && command.lost == ["a"])
     }
 
+    @Test("a backup that is dated in the future hides no later one, and its date is shown")
+    func datedInTheFuture() async throws {
+        let (bench, place) = try await Machines.begun()
+        let ahead = try await Machines.upload(place, .scheduled, age: -30 * 86_400, revision: 100)
+        let later = try await Machines.upload(place, .asked(1), age: 60, revision: 200)
+        let rows = await bench.run("etcd backups demo.example.com").exited(0).output.split(separator: "\n")
+        #expect(rows[1].hasPrefix("\(later)") && rows[2].contains("30d in the future"), "\(rows)")
+        let validation = await bench.run("validate cluster demo.example.com").text
+        #expect(validation.contains("backup \(ahead) is dated 30d in the future"), "\(validation)")
+        try await bench.succeed("etcd restore demo.example.com --yes")
+        #expect(try await place.registers.read(.command)?.value.restore == later.description)
+    }
+
+    @Test("a restored backup is the newest until its data has another, and an abandoned line takes a name")
+    func abandonedLine() async throws {
+        let (bench, place) = try await Machines.begun()
+        let restored = try await Machines.upload(place, .scheduled, age: 600, revision: 100)
+        let abandoned = try await Machines.upload(place, .before("restore \(restored)"), age: 120, revision: 200)
+        _ = try await place.registers.change(.record) { record in
+            record?.epoch = 2
+            let restore = Operation.Restore(command: "1", backup: "\(restored)", lost: [])
+            record = record.flatMap { LeaderStep.endRestore(restore).record(after: $0, token: 1) }
+        }
+        try await bench.succeed("etcd restore demo.example.com --yes")
+        #expect(try await place.registers.read(.command)?.value.restore == restored.description)
+
+        try await place.backups.delete(restored)
+        try await Machines.upload(place, .scheduled, epoch: 2, damage: BackupDamage("backup-differs", "it differs"))
+        let refused = await bench.run("etcd restore demo.example.com --yes").exited(1).notes
+        #expect(refused.contains("is of another line of data"), "\(refused)")
+        try await bench.obey(try #require(Remedy.commands(in: refused).first) + " --yes")
+        #expect(try await place.registers.read(.command)?.value.restore == abandoned.description)
+    }
+
     @Test("losing more than one backup interval takes an explicit choice, for which the command is printed")
     func unasked() async throws {
         /// The last command in the refusal.
@@ -316,7 +350,7 @@ import Testing
     func fullAlternative(age: Double) async throws {
         let (bench, place) = try await Machines.begun()
         let older = try await Machines.upload(place, .scheduled, age: 9000, revision: 8000, keys: 8000)
-        let empty = try await Machines.upload(place, .scheduled, age: age, revision: 1, keys: 0)
+        let empty = try await Machines.upload(place, .scheduled, age: age, revision: age < 240 ? 9500 : 8500, keys: 0)
         let full = try await Machines.upload(place, .scheduled, age: 240, revision: 9000, keys: 8383)
         let reason = AgentFailure(code: "backup-differs", message: "it differs")
         _ = try await place.registers.change(.record) {

@@ -33,7 +33,7 @@ struct Program: Sendable {
             etcd: SimulatedEtcd(caller: caller),
             backups: SimulatedBackups(caller: caller),
             now: { clock.now },
-            date: { Date(timeIntervalSince1970: 0) },
+            date: { clock.date },
             randomID: { "id-\(machine)-\(caller.life)" }
         )
         dependencies.peers = SimulatedPeers(caller: caller)

@@ -23,8 +23,8 @@ struct SimulatedProcess: Sendable {
             due: due,
             fates: fates,
             lost: lost
-        ) { [clock] world in
-            clock.set(world.now)
+        ) { [clock, machine] world in
+            clock.set(world.now, date: world.archive.date(on: machine, at: world.now))
             return try body(&world)
         }
     }

@@ -37,7 +37,7 @@ extension World {
         case .rewindStore: rewindStore()
         case .swapVolumes: swapVolumes(machine, pick(machines.count))
         case .misleadMachine: mislead(machine, pick(machines.count))
-        case .clockJump: now += .seconds(pick(600))
+        case .clockJump: jumpClocks()
         case .declare: declare()
         case .upgrade: upgrade()
         case .backUp: backUp(machine)
@@ -47,6 +47,12 @@ extension World {
         case .damageData: damageData(machine)
         }
         return []
+    }
+
+    /// Monotonic clocks only leap forwards; dates jump in both directions.
+    private mutating func jumpClocks() {
+        now += .seconds(pick(600))
+        archive.jump(machines: machines.indices)
     }
 
     private mutating func crashEtcd(_ machine: Int) {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import EtcdManager
+import FoundationEssentials
 import NodeTesting
 
 extension World {
@@ -43,6 +44,9 @@ extension World {
             )
         )
         lastBackup = turn
+        guard let epoch = machines[machine].volume.flatMap({ volumes[$0].note?.epoch }) else { return }
+        let date = archive.date(on: machine, at: now)
+        if let violation = archive.add(disk, epoch: epoch, at: date) { violate(violation) }
     }
 
     /// Restores the newest backup as an operator would, naming the members whose disks are really gone.

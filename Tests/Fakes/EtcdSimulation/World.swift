@@ -15,6 +15,7 @@ struct World: Sendable {
     var oldRecord: ClusterRecord?
     var etcd = EtcdModel()
     var backups: [Backup] = []
+    var archive: BackupArchive
     var spec: EtcdSpec
     /// The release and settings that members are declared to run.
     var release = Declaration()
@@ -42,6 +43,7 @@ struct World: Sendable {
 
     init(seed: UInt64, traced: Bool) {
         random = Seeded(seed)
+        archive = BackupArchive(seed: seed)
         machines = (0..<5).map { Machine(number: $0, volume: $0) }
         volumes = World.members.map(Volume.init)
         weights = Event.weights(&random)

@@ -232,7 +232,7 @@ struct OptionSamples: Sendable, CustomStringConvertible {
           --address --machine --etcd-volume --ignore --wait > InitTests
           --with-addons > Tests/e2e/cases/small-site/run
           --from --keyring > Tests/e2e/cases/one-machine/run
-          --accept-differences as recover cluster
+          --accept-differences --backup --specs as recover cluster
           --kubernetes-version --etcd-version --file-repository --container-runtime --bootstrapper --networking as create cluster
           --preload-image --deep-image --channel --authorization --set --unset as create cluster
           --accept-new-digests --expect-digests=a request
@@ -252,9 +252,11 @@ struct OptionSamples: Sendable, CustomStringConvertible {
         recover cluster
           --from --yes --accept-differences > RecoveryTests controlPlanesBringBackWhatIsNewerThanTheFile
           --without-backup-store > RecoveryTests aDrillCanLeaveTheSecondStoreAlone
+          --backup > LinesOfDataTests linesWithoutANoteTakeAName
+          --specs > LinesOfDataTests specsThatLeadByAFutureDateTakeAName
         recover cluster --from none
           --target=store --accept-new-digests --expect-digests=a request
-          --backup --wait unshown
+          --wait unshown
           --full as update cluster
         replace -f new.yaml
           --dry-run

@@ -105,13 +105,27 @@ import Testing
                 #expect(pass.failures.isEmpty)
                 taken += pass.taken == nil ? 0 : 1
                 tried += pass.tried.count
-                #expect(pass.summary.count <= 8 && pass.summary.damaged == [])
+                #expect(pass.summary.count <= 9 && pass.summary.damaged == [])
                 #expect(try #require(pass.summary.provenAge(now: days.now)) <= 6 * 3600)
                 days.time.withLock { $0 += 1800 }
             }
             // Backups are hourly; every six hours, the newest and the longest untested one are tested.
             #expect(taken == 72 && tried == 23)
         }
+    }
+
+    @Test func theScheduleGoesOnWhenTheClockJumpsAndAfterARestore() {
+        let now = BackupScene.now
+        func isDue(_ backups: [(age: Double, revision: Int64)], epoch: Int = 1, own: Int? = nil) -> Bool {
+            let records = backups.map { BackupScene.record([1], taken: now - $0.age, revision: $0.revision) }
+            let order = BackupOrder(records.map { StoredBackup(name: $0.name, record: $0) })
+            return BackupPolicy.standard.isBackupDue(order, of: epoch, own: own.map { records[$0].name }, now: now)
+        }
+        #expect(!isDue([(60, 5)]) && isDue([(900, 5)]) && isDue([(60, 5)], epoch: 2))
+        #expect(isDue([(-1e6, 5)]) && !isDue([(-1e6, 5), (60, 6)]) && !isDue([(-1e6, 5), (60, 5)]))
+        // A clock that is behind passes the date of an old backup.
+        #expect(isDue([(60, 1), (900, 9)]))
+        #expect(!isDue([(60, 8), (960, 9)], own: 0), "a member that lags is not backed up every minute")
     }
 
     @Test func aFailingStepHindersNoOther() async throws {

@@ -6,7 +6,7 @@ import Testing
 @testable import EtcdManager
 @testable import EtcdRecords
 
-/// Which backups may be deleted, for random sets of backups.
+/// Which backups may be deleted, for random sets of backups with true dates; see ``BackupOrderTests`` for wrong ones.
 @Suite struct RetentionTests {
     private struct Case: CustomStringConvertible {
         var backups: [StoredBackup]
@@ -20,7 +20,7 @@ import Testing
             return backups.filter { !expired.contains($0.name) }
         }
         var past: [StoredBackup] { backups.filter { $0.name.taken <= now }.sorted { $0.name < $1.name } }
-        func isPinned(_ backup: StoredBackup) -> Bool {
+        func isPinned(_ backup: StoredBackup, at now: Date) -> Bool {
             let isYoung = now.timeIntervalSince(backup.name.taken) < 7 * 86_400
             return needed.contains(backup.name) || isYoung && backup.record.map { $0.reason != .scheduled } == true
         }
@@ -32,8 +32,9 @@ import Testing
         let now = BackupScene.now
         let span = [7200, 86_400 * 3, 86_400 * 120, 86_400 * 900].randomElement(using: &random) ?? 7200
         var backups: [BackupName: StoredBackup] = [:]
-        for revision in 0..<Int64.random(in: 0..<60, using: &random) {
-            let taken = now.addingTimeInterval(-Double(Int.random(in: -600..<span, using: &random)))
+        let ages = (0..<Int.random(in: 0..<60, using: &random)).map { _ in Int.random(in: -600..<span, using: &random) }
+        for (revision, age) in zip(Int64(0)..., ages.sorted(by: >)) {
+            let taken = now.addingTimeInterval(-Double(age))
             let reason: BackupReason =
                 [.scheduled, .asked(1), .before("upgrade"), .before("restore")]
                 .randomElement(using: &random) ?? .asked(1)
@@ -75,7 +76,7 @@ import Testing
         for backup in it.backups {
             guard expired.contains(backup.name) else { continue }
             #expect(backup.name.taken <= it.now, "\(it)")
-            #expect(!it.isPinned(backup), "\(it)")
+            #expect(!it.isPinned(backup, at: it.now), "\(it)")
         }
     }
 
@@ -95,8 +96,11 @@ import Testing
     /// No more than the policy says, plus those that are always kept.
     @Test(arguments: Seeded.seeds(200, sample: 50)) func noMoreThanWantedAreKept(_ seed: UInt64) {
         let it = Self.make(seed)
-        let pinned = it.backups.count { it.isPinned($0) }
-        let kept = it.kept.count { $0.name.taken <= it.now }
+        let present = BackupOrder(it.backups).confirmed(it.now)
+        let hours = Dictionary(grouping: it.past.filter { $0.name.taken <= present }, by: \.name.hour)
+        let end = hours.keys.sorted().suffix(it.policy.hourly).first.flatMap { hours[$0]?.first?.name.taken } ?? present
+        let pinned = it.backups.count { it.isPinned($0, at: end) }
+        let kept = it.kept.count { $0.name.taken < present }
         #expect(kept <= it.policy.hourly + it.policy.daily + it.policy.monthly + 2 + Retention.newest + pinned, "\(it)")
     }
 
@@ -134,13 +138,19 @@ import Testing
             let record = BackupScene.record([1], taken: taken, revision: Int64(minute), reason: reason)
             return StoredBackup(name: record.name, record: record)
         }
-        let (wanted, next) = (backup(0, reason), (1...4).map { backup(Double($0), .scheduled) })
-        func expired(after days: Double, _ policy: Retention = .standard) -> [BackupName] {
-            let now = BackupScene.now.addingTimeInterval(86_400 * days)
-            return policy.expired([wanted] + next, now: now, needed: [])
+        let wanted = backup(0, reason)
+        let hours = (1...9 * 24).map { backup(60 * Double($0) + 1, .scheduled) }
+        func isKept(_ backups: [StoredBackup], _ policy: Retention = .days(1)) -> Bool {
+            let now = backups.map(\.name.taken).max() ?? BackupScene.now
+            return !policy.expired([wanted] + backups, now: now, needed: []).contains(wanted.name)
         }
-        #expect(expired(after: 1 / 24) == [] && expired(after: 6.9) == [] && expired(after: 7) == [wanted.name])
-        #expect(expired(after: 1, Retention(hourly: 0, daily: 0, monthly: 0)) == [])
+        #expect(isKept(Array(hours.prefix(7 * 24))) && !isKept(hours))
+        #expect(isKept(Array(hours.prefix(24)), Retention(hourly: 0, daily: 0, monthly: 0)))
+        // For half a day, the clock is a month ahead.
+        let ahead = (0..<48).map { backup(30 * 1440 + 15 * Double($0), .scheduled) }
+        #expect(
+            isKept(hours.prefix(48) + ahead) && isKept((1...4).map { backup(Double($0), .scheduled) } + ahead.prefix(1))
+        )
     }
 
     /// The newest backup may turn out to be damaged, and one that was proven when etcd was nearly empty is no

@@ -71,7 +71,8 @@ import Testing
         func mirror(keeping retention: Retention = .standard) async throws {
             let target = BackupStore(store: second, layout: layout, etcdCluster: "main")
             let mirror = BackupMirror(from: place.backups, to: target)
-            while try await !mirror.pass(over: place.backups.list(), of: "0123", retention, now: bench.now) {}
+            let (originals, epoch) = try await (place.backups.list(), place.record().epoch)
+            while try await !mirror.pass(over: originals, of: "0123", epoch: epoch, retention, now: bench.now) {}
         }
 
         /// The control planes will start from the snapshot, and find every key and secret.

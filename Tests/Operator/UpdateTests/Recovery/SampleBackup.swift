@@ -13,13 +13,15 @@ enum SampleBackup {
     static func upload(
         taken: Date,
         identity: String = "0123",
+        epoch: Int = 1,
+        revision: Int64 = 7,
         to store: any StateStore,
         sealedTo recipients: [RecipientKey]
     ) async throws {
         let name = "demo.example.com"
         let record = BackupRecord(
-            name: BackupName(taken: taken, revision: 7),
-            source: BackupSource(clusterName: name, etcdCluster: "main", identity: identity, epoch: 1),
+            name: BackupName(taken: taken, revision: revision),
+            source: BackupSource(clusterName: name, etcdCluster: "main", identity: identity, epoch: epoch),
             member: "a",
             etcdRelease: "3.4.23",
             reason: .scheduled,
@@ -28,7 +30,7 @@ enum SampleBackup {
                 size: 5000,
                 sha256: snapshot.sha256,
                 hash: 1,
-                revision: 7,
+                revision: revision,
                 keys: 3,
                 records: 3,
                 hashKV: nil
