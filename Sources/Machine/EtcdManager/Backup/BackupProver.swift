@@ -10,7 +10,8 @@ public import SystemPackage
 /// Test-restores backups and records the result.
 ///
 /// A backup is proven when all its chunks are intact, etcd restores and serves them, and the served data has the
-/// revision, number of keys and checksum from the backup's record.
+/// revision, number of keys and checksum from the backup's record. Only what means the same in every release of etcd
+/// is compared, since another one may have taken the backup.
 public struct BackupProver: Sendable {
     private let backups: BackupStore
     private let node: any NodeWriter
@@ -58,6 +59,8 @@ public struct BackupProver: Sendable {
 
     /// The backups to test next: the newest untested one, and the one whose last test is oldest, since data can rot.
     ///
+    /// One that was misjudged comes with them, however old it is.
+    ///
     /// Backups that only another release can serve are left out, or they would stay the oldest for ever. For the same
     /// reason, backups that could not be tested come after the others, ordered by the number of attempts.
     ///
@@ -65,23 +68,31 @@ public struct BackupProver: Sendable {
     ///   - backups: All backups.
     ///   - release: The release of the installed etcd.
     ///   - failures: How often each backup could not be tested.
-    /// - Returns: At most two names.
+    /// - Returns: At most three names.
     public static func due(
         _ backups: [StoredBackup],
         servedBy release: String,
         failures: [BackupName: Int] = [:]
     ) -> [BackupName] {
-        let backups = backups.filter { backup in
-            guard let record = backup.record else { return true }
-            do { try record.requireServable(by: release) } catch { return false }
-            return true
-        }
+        let backups = backups.filter { isTestable($0, by: release) }
         func count(_ name: BackupName) -> Int { failures[name] ?? 0 }
-        let untried = backups.filter { $0.proof == nil }.map(\.name)
-            .max { (count($1), $0) < (count($0), $1) }
+        func next(_ some: [StoredBackup]) -> BackupName? {
+            some.map(\.name).max { (count($1), $0) < (count($0), $1) }
+        }
+        let untried = next(backups.filter { $0.proof == nil && !$0.isMisjudged })
         let oldest = backups.compactMap { backup in backup.proof.map { ($0.tried, backup.name) } }
             .min { (count($0.1), $0.0, $0.1) < (count($1.1), $1.0, $1.1) }
-        return [untried, oldest?.1].compactMap(\.self)
+        return [untried, oldest?.1, next(backups.filter(\.isMisjudged))].compactMap(\.self)
+    }
+
+    /// The backups that wait for this machine to replace a wrong verdict, and must be kept until then.
+    func misjudged(among backups: [StoredBackup]) -> Set<BackupName> {
+        Set(backups.filter { $0.isMisjudged && Self.isTestable($0, by: tools.release) }.map(\.name))
+    }
+
+    private static func isTestable(_ backup: StoredBackup, by release: String) -> Bool {
+        do { try backup.record?.requireServable(by: release) } catch { return false }
+        return true
     }
 
     /// Tests the backups that are due; `tried` gets the tested ones even if others could not be tested.
@@ -161,7 +172,6 @@ public struct BackupProver: Sendable {
     private func compare(_ found: EtcdCommands.FileStatus, _ record: BackupRecord) async throws {
         let expected = record.snapshot
         try same("revision", found.revision, expected.revision)
-        try same("number of records", found.totalKey, expected.records)
         try same("checksum of the file", Int64(found.hash), Int64(expected.hash))
     }
 

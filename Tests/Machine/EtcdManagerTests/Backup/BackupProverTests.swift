@@ -89,6 +89,40 @@ import Testing
         }
     }
 
+    /// etcd 3.6 counts other things than 3.5, which 0.5.0 has taken for damage.
+    @Test func aBackupThatWasFailedForItsRecordsIsTestedAgain() async throws {
+        try await BackupScene.run { scene in
+            var record = try #require(await Self.stored(scene).record)
+            try await scene.backups().delete(record.name)
+            record.snapshot.records = 507
+            let file = scene.directory.appending("upload")
+            try await LiveNode().write(ScriptedEtcd.snapshot, to: file, attributes: FileAttributes())
+            record = try await scene.backups().upload(file, as: record)
+            for minute in [1.0, 2.0] { _ = try await Self.stored(scene, taken: BackupScene.now + 60 * minute) }
+
+            func judged(_ what: String) async throws -> StoredBackup {
+                let damage = BackupDamage("backup-differs", "the \(what) is 277 when restored, but should be 507")
+                let proof = BackupProof(
+                    tried: BackupScene.now,
+                    etcdRelease: "",
+                    record: try record.digest(),
+                    comparedHash: false,
+                    damage: damage
+                )
+                try await scene.backups().write(proof, of: record.name)
+                return try #require(await scene.backups().find(record.name))
+            }
+            #expect(try await judged("number of keys").proofStatus == .failed)
+            let misjudged = try await judged("number of records")
+            #expect(misjudged.proofStatus == .unproven && misjudged.flaw == nil)
+            let prover = Self.prover(scene, ScriptedEtcd())
+            #expect(prover.misjudged(among: [misjudged]) == [record.name])
+            _ = try await prover.proveDue()
+            #expect(try await scene.backups().find(record.name)?.proofStatus == .proven)
+            #expect(prover.misjudged(among: try await scene.backups().list()).isEmpty)
+        }
+    }
+
     @Test(arguments: [
         ("3.4.23", nil), ("3.4.1", nil), ("3.5.21", nil), ("3.6.4", "backup-older"),
         ("3.8.0", "etcd-version-unsupported"),

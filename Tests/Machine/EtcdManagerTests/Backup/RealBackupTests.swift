@@ -105,7 +105,7 @@ struct RealBackupTests {
         try await RealBackup.run("3.4.23") { it in
             let record = try await it.take()
             let lies: [(inout SnapshotFacts) -> Void] = [
-                { $0.revision += 1 }, { $0.keys = 11 }, { $0.records += 1 }, { $0.hash ^= 1 }, { $0.hashKV?.hash ^= 1 },
+                { $0.revision += 1 }, { $0.keys = 11 }, { $0.hash ^= 1 }, { $0.hashKV?.hash ^= 1 },
             ]
             for lie in lies {
                 var forged = record

@@ -20,6 +20,11 @@ public struct BackupProof: Codable, Sendable, Equatable {
     /// Whether everything was restored.
     public var isGood: Bool { damage == nil }
 
+    /// Whether kopslite 0.5.0 or older has failed the backup for its ``SnapshotFacts/records``.
+    var isMisjudgement: Bool {
+        damage?.code == "backup-differs" && damage?.description.hasPrefix("the number of records is ") == true
+    }
+
     func encoded() throws -> [UInt8] { try encodeForStore(self) }
 
     init?(decoding bytes: [UInt8]) {

@@ -25,13 +25,16 @@ public struct StoredBackup: Sendable, Equatable {
     public var damage: BackupDamage?
     /// The last proof of this very record; proofs of other bytes do not count.
     public var proof: BackupProof?
+    /// Whether its last test has failed for a reason that says nothing about it, so that it counts as untested.
+    package let isMisjudged: Bool
 
-    /// Creates a stored backup.
+    /// Creates a stored backup; a proof that has misjudged it is left out.
     public init(name: BackupName, record: BackupRecord?, damage: BackupDamage? = nil, proof: BackupProof? = nil) {
         self.name = name
         self.record = record
         self.damage = damage
-        self.proof = proof
+        isMisjudged = proof?.isMisjudgement == true
+        self.proof = isMisjudged ? nil : proof
     }
 
     /// How far it can be trusted.

@@ -12,7 +12,9 @@ public struct SnapshotFacts: Codable, Sendable, Equatable {
     public var revision: Int64
     /// The number of keys at that revision; `nil` if the member did not say.
     public var keys: Int64?
-    /// The number of records in the file, including old revisions and etcd's own.
+    /// What `snapshot status` has counted: all records in the file before 3.6, and only live keys from then on.
+    ///
+    /// It proves nothing, since the release that has counted is not known.
     public var records: Int64
     /// etcd's checksum of keys and values; `nil` if the member did not say.
     public var hashKV: KVHash?
