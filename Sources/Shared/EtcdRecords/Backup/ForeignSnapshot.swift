@@ -21,7 +21,8 @@ package struct ForeignSnapshot: Sendable {
 
     /// Restores it into a scratch etcd, and says what that serves; `visit` gets the keys below a prefix that ends with a slash.
     ///
-    /// - Throws: ``Failure``, with the code of a ``BackupDamage`` if the snapshot is at fault.
+    /// - Throws: ``Failure``, with the code of a ``BackupDamage`` if the snapshot is at fault, or `snapshot-release` if
+    ///   it is from a release whose data these programs must not serve.
     package func examine(
         visiting prefix: String? = nil,
         _ visit: @escaping Visitor = { _, _ in }
@@ -33,7 +34,8 @@ package struct ForeignSnapshot: Sendable {
             limit: .seconds(900)
         )
         do {
-            // First, since only a restore compares the file with its checksum.
+            _ = try release()
+            // Before the others, since only a restore compares the file with its checksum.
             try await etcd.restore(file)
             let status = try await etcd.commands.status(of: file)
             let data = try await etcd.serving { commands in
@@ -53,6 +55,24 @@ package struct ForeignSnapshot: Sendable {
         } catch let damage as BackupDamage {
             throw Failure(.permanent, code: damage.code, damage.description)
         }
+    }
+
+    /// The release to label it with, which has to be of the programs' minor or of the one before.
+    private func release() throws -> String {
+        let serving = try EtcdRelease(tools.release).minor
+        guard let origin = try SnapshotFile(path: file).origin() else { return tools.release }
+        if origin.isSupported, origin.minor == serving { return tools.release }
+        if origin.isSupported, origin.minor == serving - 1 { return origin.description }
+        let name = "etcd \(origin.major).\(origin.minor)"
+        throw Failure(
+            .permanent,
+            code: "snapshot-release",
+            "the snapshot is from \(name), but etcd \(tools.release) only serves data of its own minor release and of"
+                + " the one before",
+            hint: origin.isSupported
+                ? "use a snapshot of etcd 3.\(serving), or restore this one into a cluster that runs \(name)"
+                : "use a snapshot of etcd 3.\(serving)"
+        )
     }
 
     private static func walk(_ prefix: String, with commands: EtcdCommands, _ visit: Visitor) async throws {
@@ -86,12 +106,12 @@ package struct ForeignSnapshot: Sendable {
         as source: BackupSource,
         before step: String,
         at now: Date
-    ) -> BackupRecord {
+    ) throws -> BackupRecord {
         BackupRecord(
             name: BackupName(taken: now, revision: facts.revision),
             source: source,
             member: "imported",
-            etcdRelease: tools.release,
+            etcdRelease: try release(),
             reason: .before(step),
             taken: now.formatted(.iso8601),
             snapshot: facts,

@@ -25,6 +25,22 @@ package struct SnapshotFile {
         return hash.finalize().hex
     }
 
+    /// The minor release that has written it, as in `3.6.0`; `nil` if that etcd had only just been founded.
+    ///
+    /// From 3.6 on, etcd marks its data. 3.5 ignores such a mark and keeps it, and the next minor then does not start.
+    ///
+    /// - Throws: ``BackupDamage`` `backup-snapshot-unreadable`; ``Failure`` if the file cannot be read.
+    func origin() throws -> EtcdVersion? {
+        try opened { file in
+            let database = BoltReader(file: file)
+            let marks = [
+                try database.text("storageVersion", in: "meta"), try database.text("clusterVersion", in: "cluster"),
+            ]
+            // A cluster has the version 3.0.0 until its members have agreed on one.
+            return marks.compactMap { $0.flatMap { EtcdVersion($0) } }.first { $0.description != "3.0.0" }
+        }
+    }
+
     /// Passes the file's chunks to `body` in order; the last may be shorter.
     ///
     /// - Throws: ``Failure`` if the file cannot be read, and the errors of `body`.
