@@ -15,9 +15,10 @@ struct CommonSettingTests {
         return try ClusterOutput(cluster, CloudSurface.groups(in: AWSProvider()) + others).resolved
     }
 
-    private func resolved(variables: [String: String]) throws -> ResolvedCluster {
+    private func resolved(variables: [String: String], release: String? = nil) throws -> ResolvedCluster {
         var etcd = try #require(resolved([:]).cluster.spec.document["etcdClusters"]?[0])
         etcd["manager"] = ["env": .array(variables.map { ["name": .string($0), "value": .string($1)] })]
+        if let release { etcd["version"] = .string(release) }
         return try resolved(["etcdClusters": [etcd]])
     }
 
@@ -34,6 +35,28 @@ struct CommonSettingTests {
         #expect(etcd.quotaBytes == 8_589_934_592 && etcd.variables == ["ETCD_METRICS": "extensive"])
         #expect(etcd.metricsURLs == ["http://0.0.0.0:8081"])
         #expect(warnings(of: cluster).contains("volumeSize to 28"))
+    }
+
+    @Test(arguments: [
+        "COMPACTION_BATCH_LIMIT", "CORRUPT_CHECK_TIME", "WARNING_APPLY_DURATION", "WATCH_PROGRESS_NOTIFY_INTERVAL",
+    ])
+    func aVariableIsWrittenUnderTheNameThatTheReleaseKnows(stem: String) throws {
+        let (former, present) = ("ETCD_EXPERIMENTAL_\(stem)", "ETCD_\(stem)")
+        let value = stem.hasSuffix("LIMIT") ? "500" : "5m"
+        let cases = [
+            ("3.5.30", [former], former), ("3.5.30", [present], former), ("3.6.18", [former], former),
+            ("3.6.18", [present], present), ("3.6.18", [former, present], former), ("3.7.5", [former], present),
+            ("3.7.5", [present], present),
+        ]
+        for (release, stated, written) in cases {
+            let variables = Dictionary(uniqueKeysWithValues: stated.map { ($0, value) })
+            let cluster = try resolved(variables: variables, release: release)
+            #expect(cluster.etcdClusters[0].variables == [written: value], "\(stated) for \(release)")
+        }
+        let error = #expect(throws: InvalidCluster.self) {
+            try resolved(variables: [former: value, present: "1" + value])
+        }
+        #expect(String(describing: error).contains("remove \(former)"))
     }
 
     @Test(arguments: [("30d", 30), ("1y", 365), ("36h", 2)])

@@ -17,7 +17,8 @@ extension EtcdClusterSpec {
         let urls = variables.metricsURLs ?? manager?.listenMetricsURLs ?? []
         config.metricsURLs = urls.isEmpty ? nil : urls
         config.quotaBytes = variables.quota
-        config.variables = variables.ofUnit.isEmpty ? nil : variables.ofUnit
+        let ofUnit = variables.ofUnit(for: config.version)
+        config.variables = ofUnit.isEmpty ? nil : ofUnit
         return config
     }
 

@@ -23,9 +23,6 @@ package struct EtcdVariables {
         "ETCD_CIPHER_SUITES": ciphers,
         "ETCD_ELECTION_TIMEOUT": whole(50...50_000), "ETCD_HEARTBEAT_INTERVAL": whole(10...10_000),
         "ETCD_ENABLE_PPROF": flag,
-        "ETCD_EXPERIMENTAL_COMPACTION_BATCH_LIMIT": count, "ETCD_EXPERIMENTAL_CORRUPT_CHECK_TIME": duration,
-        "ETCD_EXPERIMENTAL_WARNING_APPLY_DURATION": duration,
-        "ETCD_EXPERIMENTAL_WATCH_PROGRESS_NOTIFY_INTERVAL": duration,
         "ETCD_GRPC_KEEPALIVE_INTERVAL": duration, "ETCD_GRPC_KEEPALIVE_MIN_TIME": duration,
         "ETCD_GRPC_KEEPALIVE_TIMEOUT": duration,
         "ETCD_INITIAL_ELECTION_TICK_ADVANCE": flag, "ETCD_PRE_VOTE": flag,
@@ -40,10 +37,19 @@ package struct EtcdVariables {
             return UInt32(digits) != nil && ["", "B", "KiB", "MiB", "GiB"].contains(text.dropFirst(digits.count))
         },
     ]
+    /// Those that begin with `ETCD_EXPERIMENTAL_` up to 3.5, and lack that word from 3.7 on; 3.6 takes either name.
+    private static let renamed: [String: SettingRule] = [
+        "COMPACTION_BATCH_LIMIT": count, "CORRUPT_CHECK_TIME": duration, "WARNING_APPLY_DURATION": duration,
+        "WATCH_PROGRESS_NOTIFY_INTERVAL": duration,
+    ]
     /// Those that become other settings.
     private static let translated: [String: SettingRule] = [
         quotaName: whole(67_108_864...1_099_511_627_776), metricsName: .any,
     ]
+    private static let rules: [String: SettingRule] = renamed.reduce(into: passed.merging(translated) { $1 }) {
+        let names = names(of: $1.key)
+        ($0[names.former], $0[names.present]) = ($1.value, $1.value)
+    }
     /// Those of etcd that do no harm by being left out.
     private static let idle: Set = [
         "ETCD_DEBUG", "ETCD_ENABLE_V2", "ETCD_EXPERIMENTAL_INITIAL_CORRUPT_CHECK", "ETCD_LISTEN_CLIENT_HTTP_URLS",
@@ -61,6 +67,10 @@ package struct EtcdVariables {
         let plain = ["TLS_RSA_WITH_AES_128_GCM_SHA256", "TLS_RSA_WITH_AES_256_GCM_SHA384"]
         let names = Set(text.split(separator: ",", omittingEmptySubsequences: false).map(String.init))
         return names.isSuperset(of: neededCiphers) && names.isSubset(of: neededCiphers + others + plain)
+    }
+
+    private static func names(of stem: String) -> (former: String, present: String) {
+        ("ETCD_EXPERIMENTAL_\(stem)", "ETCD_\(stem)")
     }
 
     /// Go would read a number with a leading zero as octal.
@@ -81,7 +91,18 @@ package struct EtcdVariables {
         values = Dictionary(listed.map { ($0.name, $0.value) }) { $1 }.filter { !$0.value.isEmpty }
     }
 
-    var ofUnit: [String: String] { values.filter { Self.passed[$0.key] != nil } }
+    /// The unit's variables, each under one name that a release knows; etcd ignores the others in silence.
+    func ofUnit(for release: String) -> [String: String] {
+        let minor = EtcdVersion(release)?.minor ?? 0
+        var result = values.filter { Self.passed[$0.key] != nil }
+        for (former, present) in Self.renamed.keys.map(Self.names) {
+            // 3.6 keeps a former name, since another would restart its members for nothing.
+            let isFormer = minor < 6 || minor == 6 && values[former] != nil
+            result[isFormer ? former : present] = values[present] ?? values[former]
+        }
+        return result
+    }
+
     var quota: Int? { number(Self.quotaName) }
     /// `nil` if `listenMetricsURLs` counts.
     var metricsURLs: [String]? { values[Self.metricsName]?.split(separator: ",").map(String.init) }
@@ -106,10 +127,10 @@ package struct EtcdVariables {
     func problems(at path: SpecPath) -> [SpecProblem] {
         let single = listed.enumerated().flatMap { number, variable -> [SpecProblem] in
             guard !Self.isIdle(variable.name), !variable.value.isEmpty else { return [] }
-            if let rule = Self.passed[variable.name] ?? Self.translated[variable.name] {
+            if let rule = Self.rules[variable.name] {
                 return rule.problems(of: .string(variable.value), at: path.index(number).key("value"))
             }
-            let known = (Array(Self.passed.keys) + Self.translated.keys).sorted()
+            let known = Self.rules.keys.sorted()
             let near = Spelling.nearest(to: variable.name, in: known).map { "did you mean \($0)?" }
             let message = "\(variable.name) is unknown, or protokube relies on its value"
             return [
@@ -140,7 +161,11 @@ package struct EtcdVariables {
                 "the suites of TLS 1.3 cannot be chosen", "remove ETCD_CIPHER_SUITES"
             ),
         ]
-        return rules.filter(\.isBroken).map { SpecProblem(path, $0.message, remedy: $0.remedy) }
+        let doubled = Self.renamed.keys.sorted().map(Self.names).compactMap { former, present -> SpecProblem? in
+            guard let one = values[former], let other = values[present], one != other else { return nil }
+            return SpecProblem(path, "\(former) and \(present) are one setting, but differ", remedy: "remove \(former)")
+        }
+        return rules.filter(\.isBroken).map { SpecProblem(path, $0.message, remedy: $0.remedy) } + doubled
     }
 
     func warnings(at path: SpecPath) -> [SpecProblem] {
