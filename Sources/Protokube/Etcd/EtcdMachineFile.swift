@@ -117,6 +117,11 @@ actor EtcdMachineFile {
         for name in ["etcd", "etcdctl"] where try await node.status(of: directory.appending(name)) == nil {
             return [SpecProblem(place, "\(directory) does not contain \(name)", remedy: "name etcd's directory")]
         }
-        return []
+        // From 3.6 on, etcdctl cannot read snapshots.
+        guard try EtcdRelease(machine.etcd.version).minor >= 6,
+            try await node.status(of: directory.appending("etcdutl")) == nil
+        else { return [] }
+        let message = "\(directory) does not contain etcdutl, without which etcd \(machine.etcd.version) has no backups"
+        return [SpecProblem(place, message, remedy: "put the etcdutl of that release there")]
     }
 }

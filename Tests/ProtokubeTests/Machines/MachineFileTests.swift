@@ -68,6 +68,15 @@ import Testing
         await expectRefused("etcd.directory: /opt/etcd does not contain etcdctl; name etcd's directory")
     }
 
+    @Test(arguments: ["3.6.18", "3.7.5"]) func aNewerReleaseNeedsEtcdutl(release: String) async throws {
+        var document = document
+        document["etcd"]?["version"] = .string(release)
+        try await write(document)
+        await expectRefused("/opt/etcd does not contain etcdutl, without which etcd \(release) has no backups")
+        await node.change { $0.put("program", at: "/opt/etcd/etcdutl") }
+        #expect(try await file.machine().etcd.version == release)
+    }
+
     @Test func aFileThatChangesIsReadAgainAndRefusedWhereItSaysWhoTheMachineIs() async throws {
         var document = document
         try await write(document)

@@ -46,7 +46,7 @@ public struct StandaloneEtcdConfig: Sendable, Equatable {
     public struct Programs: Sendable, Equatable {
         /// The release, such as `3.5.16`.
         public var version = ""
-        /// The absolute path of the directory with `etcd`, `etcdctl` and, for restores, `etcdutl`.
+        /// The absolute path of the directory with `etcd`, `etcdctl` and `etcdutl`; before 3.6, only restores need that.
         public var directory = ""
 
         /// Creates a value without any field set.
