@@ -85,7 +85,10 @@ struct BakeCommand: AsyncParsableCommand {
         let release = try KubernetesRelease(kubernetesVersion)
         let role: InstanceRole = workerOnly ? .node : .controlPlane
         let site = fileRepository ?? getenv("KOPSLITE_RELEASES").map { String(cString: $0) }
-        let usual = VersionPolicy.etcd(forNew: release.minor)
+        let current = VersionPolicy.currentEtcd
+        let isCurrent =
+            site ?? AssetCatalogue.releaseSite == AssetCatalogue.releaseSite && release.minor >= current.since
+        let usual = isCurrent ? current.release : VersionPolicy.etcd(forNew: release.minor)
         let etcd = etcdVersion ?? ListedReleases(in: site).etcd(for: release.version, preferring: usual)
         let catalogue = AssetCatalogue(
             release: release,

@@ -1,13 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
-import Core
+package import Core
 
-/// The releases that a new cluster declares from Kubernetes 1.36 on, as far as its file repository has them.
+/// The releases that a new cluster declares from some minor of Kubernetes on, as far as its file repository has them.
 ///
 /// They are written into the spec instead of being defaults, so that no running cluster changes with the CLI.
 package enum CurrentRelease: CaseIterable, Sendable {
     case containerd, runc, cniPlugins, etcd
 
+    /// The minor of Kubernetes from which a new cluster declares all of them.
     package static let firstMinor = 36
+
+    /// Whether a new cluster of that release declares it.
+    package func isDeclared(for kubernetes: KubernetesVersion) -> Bool {
+        kubernetes.minor >= (self == .etcd ? VersionPolicy.currentEtcd.since : Self.firstMinor)
+    }
 
     /// The last patch release of each minor, beginning with the one for new clusters; `make check-pins` reads this table.
     ///
@@ -17,7 +23,7 @@ package enum CurrentRelease: CaseIterable, Sendable {
         case .containerd: ["2.3.8", "2.2.10", "2.1.9", "2.0.14", "1.7.36", "1.6.39"]
         case .runc: ["1.4.4", "1.5.1", "1.3.6", "1.2.9", "1.1.15"]
         case .cniPlugins: ["1.9.1", "1.8.0", "1.7.1", "1.6.2", "1.5.1", "1.4.1", "1.1.1"]
-        case .etcd: ["3.5.35", "3.6.16", "3.7.3"]
+        case .etcd: ["3.6.18", "3.5.35", "3.7.5"]
         }
     }
 
@@ -27,7 +33,7 @@ package enum CurrentRelease: CaseIterable, Sendable {
     package var candidates: [String] {
         switch self {
         case .containerd: [version, "2.3.7", "2.3.4"]
-        case .etcd: [version, "3.5.34"]
+        case .etcd: [version, "3.5.35", "3.5.34"]
         case .runc: [version, "1.4.3"]
         case .cniPlugins: [version]
         }
@@ -46,7 +52,7 @@ package enum CurrentRelease: CaseIterable, Sendable {
     /// Names the release in a cluster that leaves the choice open.
     package func declare(in cluster: inout Cluster, version chosen: String? = nil) {
         let version = chosen ?? self.version
-        guard cluster.spec.kubernetesVersion.minor >= Self.firstMinor else { return }
+        guard isDeclared(for: cluster.spec.kubernetesVersion) else { return }
         switch self {
         case .containerd, .runc:
             var runtime = cluster.spec.containerd ?? ContainerdSpec()

@@ -69,10 +69,9 @@ package struct ClusterDraft {
         kubernetesVersion = kubernetes ?? listed.kubernetes(runtime: containerRuntime, etcd: etcd) ?? unlisted
         let usual = isOwn ? nil : VersionPolicy.etcd(forNew: kubernetesVersion.minor)
         etcdVersion = etcd ?? listed.etcd(for: kubernetesVersion, preferring: usual)
-        guard fileRepository == AssetCatalogue.releaseSite, kubernetesVersion.minor >= CurrentRelease.firstMinor else {
-            return
-        }
-        currentReleases = CurrentRelease.allCases.filter { $0 != .etcd || etcd == nil }
+        guard fileRepository == AssetCatalogue.releaseSite else { return }
+        let declared = CurrentRelease.allCases.filter { $0.isDeclared(for: kubernetesVersion) }
+        currentReleases = declared.filter { $0 != .etcd || etcd == nil }
     }
 
     /// Declares further ranges of the machines' network.

@@ -29,7 +29,10 @@ public struct VersionPolicy: Sendable {
     /// The etcd release that replaces one that is too old: 3.4 can be upgraded to it, and it can be upgraded to 3.6.
     public static let recommendedEtcd = "3.5.26"
 
-    /// The etcd release that a new cluster declares; `nil` if it leaves the choice to the default, as old releases do.
+    /// The etcd release that new clusters and images take from the official sites, from a minor of Kubernetes on.
+    package static let currentEtcd = (release: "3.6.18", since: 34)
+
+    /// The etcd release that any other new cluster declares; `nil` if it leaves that to the default, as old releases do.
     public static func etcd(forNew minor: Int) -> String? { minor < 22 ? nil : recommendedEtcd }
 
     /// The oldest containerd for a minor release, such as `1.7.0`.

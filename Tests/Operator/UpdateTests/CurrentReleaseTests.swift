@@ -6,15 +6,19 @@ import Testing
 
 /// The releases of the runtime, the CNI plugins and etcd that a cluster gets.
 struct CurrentReleaseTests {
-    @Test(arguments: ["1.35.0", "1.36.0"])
+    @Test(arguments: ["1.33.7", "1.34.0", "1.35.0", "1.36.0"])
     func aNewClusterNamesThem(kubernetes: String) async {
         let result = await Bench().run(
             "create cluster demo.example.com --cloud local --kubernetes-version \(kubernetes) --dry-run -o yaml"
         )
         #expect(result.code == 0, "\(result.text)")
         for release in CurrentRelease.allCases {
-            #expect(result.output.contains(release.version) == (kubernetes == "1.36.0"))
+            #expect(result.output.contains(release.version) == (kubernetes >= (release == .etcd ? "1.34" : "1.36")))
         }
+    }
+
+    @Test func anImageIsBakedWithTheEtcdOfNewClusters() {
+        #expect(VersionPolicy.currentEtcd.release == CurrentRelease.etcd.version)
     }
 
     @Test func theOriginalFileKeepsWhatTheFirstUpdateHasDeclared() async {

@@ -4,6 +4,7 @@ import Clouds
 import ClusterAPI
 package import ClusterState
 import Core
+import Etcd
 import Platform
 import StateStore
 
@@ -33,12 +34,15 @@ package struct FoundSettings {
         let mayLackEtcd = isOfficial && cluster.isEtcdImplied && cluster.etcd.version == Cluster.standardEtcdVersion
         let finder =
             leavesMachines || !cluster.cluster.wantsHostedZone ? nil : try world.cloud(for: request) as? any ZoneFinding
-        let isCurrent = cluster.kubernetesVersion.minor >= CurrentRelease.firstMinor && cluster.takeover == nil
+        let releases = CurrentRelease.allCases.filter {
+            $0.isDeclared(for: cluster.kubernetesVersion) && cluster.takeover == nil
+                && ($0 != .etcd || cluster.isEtcdImplied)
+        }
         let retentions = cluster.cluster.spec.etcdClusters.map {
             $0.manager?.backupRetentionDays == nil ? EtcdVariables(of: $0).retentionDays : nil
         }
         let hasRetention = retentions.contains { $0 != nil }
-        guard mayLackEtcd || isCurrent || finder != nil || cluster.lacksNetworkRange || hasRetention else {
+        guard mayLackEtcd || !releases.isEmpty || finder != nil || cluster.lacksNetworkRange || hasRetention else {
             return (request, [])
         }
         let isNew = try await CurrentConfiguration(of: cluster.name, in: repository) == nil
@@ -92,7 +96,9 @@ package struct FoundSettings {
             document["spec"]?["etcdClusters"] = .array(clusters)
         }
         var changed = specs.mapValues(\.bytes)
-        for release in isNew && isCurrent ? CurrentRelease.allCases : [] {
+        for release in isNew ? releases : [] {
+            // Data that has outlived the generations, or has been imported, keeps the release that the spec implies.
+            if release == .etcd, try await EtcdPlace(cluster.name, "main", in: repository.store).isThere() { continue }
             if let next = try await declaring(release, in: document, among: changed) {
                 document = next
             } else {

@@ -2,6 +2,7 @@
 import ClusterAPI
 import Core
 import Foundation
+import StateStore
 import Testing
 
 @testable import ClusterState
@@ -67,16 +68,45 @@ import Testing
         #expect("\(versions.kubernetes) \(versions.etcd)" == "1.20.2 3.4.23")
     }
 
-    @Test("a new cluster from a file without an etcd release is published, and upgraded with the same one")
-    func newFromFile() async throws {
+    /// A store with the specs of a cluster that name no etcd release.
+    private func silent(lacking: [String] = []) async throws -> Bench {
         var bench = Bench()
+        bench.fileRepository.lacking = lacking
         let text = try await bench.succeed(
             "create cluster demo.example.com --kubernetes-version 1.34.3 --dry-run -o yaml --file-repository"
                 + " \(RepositoryHTTP.url)"
         )
         let lines = text.split(separator: "\n").filter { !$0.hasSuffix(" version: 3.5.26") }
         bench.files["cluster.yaml"] = lines.joined(separator: "\n") + "\n"
-        try await bench.succeed("create -f cluster.yaml", update, "upgrade cluster demo.example.com --yes")
+        try await bench.succeed("create -f cluster.yaml")
+        return bench
+    }
+
+    @Test(arguments: [([], "3.6.18"), (["/v3.6."], "3.5.35"), (["/v3.6.", "/v3.5.3"], "3.5.26")])
+    func aNewClusterFromAFileGetsWhatItsRepositoryHas(lacking: [String], expected: String) async throws {
+        let bench = try await silent(lacking: lacking)
+        try await bench.succeed(update)
+        #expect(try await bench.repository.resolved("demo.example.com").etcd.version == expected)
+    }
+
+    @Test func dataWithoutAGenerationKeepsItsMinor() async throws {
+        let bench = try await silent()
+        let chunk = try ClusterLayout(clusterName: "demo.example.com").backup(
+            "20270101T000000Z-000002",
+            "0",
+            of: "main"
+        )
+        try await bench.repository.store.write([1], to: chunk, when: .always)
+        try await bench.succeed(update)
+        #expect(try await bench.repository.resolved("demo.example.com").etcd.version == "3.5.26")
+    }
+
+    @Test("a running cluster without an etcd release is updated and upgraded with the same one")
+    func runningFromFile() async throws {
+        var bench = try await silent(lacking: ["/v3.6.", "/v3.5.3"])
+        try await bench.succeed(update)
+        bench.fileRepository.lacking = []
+        try await bench.succeed(update, "upgrade cluster demo.example.com --yes")
         let cluster = try await bench.repository.resolved("demo.example.com")
         #expect(cluster.isEtcdImplied && cluster.etcd.version == "3.5.26" && cluster.kubernetesVersion.minor == 35)
     }
