@@ -49,7 +49,7 @@ struct EtcdMigrationTests {
         }
     }
 
-    @Test(arguments: EtcdBinaries.minors) func whateverIsTextIsCopiedAsItIs(minor: Int) async throws {
+    @Test(arguments: EtcdBinaries.debianMinors) func whateverIsTextIsCopiedAsItIs(minor: Int) async throws {
         try await MigrationScene.run(minor: minor) { scene in
             // Two keys that only look the same, and all kinds of values.
             let values = [

@@ -25,6 +25,14 @@ struct RealBackup: Sendable {
         guard let tools = SourceEtcd.releases.first(where: { $0.release == release }) else {
             throw Failure(.permanent, code: "etcd-missing", "etcd \(release) is not installed for tests")
         }
+        try await run(tools, filled: filled, body)
+    }
+
+    static func run(
+        _ tools: EtcdTools,
+        filled: Bool = true,
+        _ body: @escaping @Sendable (RealBackup) async throws -> Void
+    ) async throws {
         try await BackupScene.run { scene in
             let source = try SourceEtcd(tools, in: scene.directory.appending("source"))
             try await source.running { etcd in

@@ -17,7 +17,7 @@ import Testing
 )
 struct SecureBackupTests {
     @Test(arguments: EtcdBinaries.minors) func aMemberThatWantsCertificatesIsBackedUp(minor: Int) async throws {
-        let tools = try #require(SourceEtcd.releases.last { $0.release.hasPrefix("3.\(minor).") })
+        let tools = try EtcdBinaries(minor: minor).tools
         try await RealEtcdCluster.run(EtcdBinaries(minor: minor), members: 1) { cluster in
             let endpoint = cluster.endpoint("a")
             try await cluster.gateway.put(Array("key".utf8), Array("value".utf8), at: endpoint)

@@ -17,7 +17,7 @@ struct StormTests {
     static let seconds = ProcessInfo.processInfo.environment["ETCD_STORM_SECONDS"].flatMap { Int($0) } ?? 6
 
     /// The faults strike after the upgrade from 3.4, or, if `minor` is 4, before it.
-    @Test(arguments: EtcdBinaries.minors) func nothingAcknowledgedIsLost(minor: Int) async throws {
+    @Test(arguments: EtcdBinaries.debianMinors) func nothingAcknowledgedIsLost(minor: Int) async throws {
         try await StormScene.run(EtcdBinaries(minor: 4)) { scene in
             try await scene.untilAsDeclared()
             try await scene.growToThree()
