@@ -33,6 +33,18 @@ import Testing
             "panic: freepages: failed to get all reachable pages", true
         ),
         ([#"{"level":"warn","msg":"failed to verify flags","error":"bad"}"#], "failed to verify flags: bad", false),
+        (
+            [#"{"level":"panic","msg":"execute job failed","panic":"unmarshal should never fail (proto: cannot)"}"#],
+            "execute job failed: unmarshal should never fail (proto: cannot)", false
+        ),
+        (panic("proto: illegal wireType 6"), "failed to open database: proto: illegal wireType 6", true),
+        (
+            [
+                #"{"level":"info","msg":"restarting local member","cluster-id":"0","local-member-id":"0"}"#,
+                "panic: runtime error: invalid memory address or nil pointer dereference",
+            ],
+            "the log is empty, or its beginning is damaged", true
+        ),
         ([], "etcd-main.service: Failed with result 'exit-code'.", false),
     ])
     func onlyErrorsOfItsFilesAreDamage(run: [String], error: String, isDamage: Bool) async {

@@ -19,8 +19,9 @@ package struct EtcdExits: Sendable {
         "failed to recover v3 backend from snapshot", "recovering backend from snapshot error", "crc mismatch",
         "wal: file not found", "wal: snapshot not found", "wal: snapshot mismatch",
         "wal: max entry size limit exceeded",
-        "wal: slice bounds out of range", "proto: ", "Was the raft log corrupted, truncated, or lost?",
+        "wal: slice bounds out of range", "Was the raft log corrupted, truncated, or lost?", nameless,
     ]
+    private static let nameless = "the log is empty, or its beginning is damaged"
 
     private let unit: String
     private let runner: any CommandRunner
@@ -58,7 +59,11 @@ package struct EtcdExits: Sendable {
 
     /// The last error, if the last few all say that the data is damaged.
     package static func damage(in errors: [String]) -> String? {
-        let isDamaged = errors.suffix(loop).allSatisfy { error in damages.contains { error.contains($0) } }
+        let isDamaged = errors.suffix(loop).allSatisfy { error in
+            // An entry that etcd fails to apply has passed its checksum: the release cannot read it.
+            let isUnparsed = error.contains("proto: ") && !error.hasPrefix("execute job failed")
+            return isUnparsed || damages.contains { error.contains($0) }
+        }
         return errors.count >= loop && isDamaged ? errors.last : nil
     }
 
@@ -68,7 +73,12 @@ package struct EtcdExits: Sendable {
             guard levels.contains(where: { line.hasPrefix(#"{"level":"\#($0)""#) }),
                 let fields = try? JSONValue(parsing: Array(line.utf8))
             else { return nil }
-            return ["msg", "error"].compactMap { fields[$0]?.string }.joined(separator: ": ")
+            return ["msg", "error", "panic"].compactMap { fields[$0]?.string }.joined(separator: ": ")
+        }
+        // Such a log names no member, over which each release panics in its own words.
+        if lines.contains(where: { $0.contains(#""restarting local member","cluster-id":"0","local-member-id":"0""#) })
+        {
+            return nameless
         }
         let starts = ["panic: ", "fatal error: ", "unexpected fault address"]
         for line in lines {
