@@ -186,7 +186,7 @@ struct DigestOption: ParsableArguments {
 struct RollbackOption: ParsableArguments {
     @Flag(help: "Publish specs, secrets and keys even if they come from an older copy of the state store.")
     var acceptRollback = false
-    @Flag(help: "Publish an older minor release of Kubernetes than the control plane has run.")
+    @Flag(help: "Publish an older minor release of Kubernetes or etcd than the control plane has run.")
     var allowDowngrade = false
 
     func apply(to options: inout UpdateOptions) {

@@ -44,6 +44,14 @@ public struct EtcdVersion: Sendable, Hashable, Comparable, CustomStringConvertib
         return Self(major: 3, minor: old.minor, patch: least)
     }
 
+    /// The patch release to run instead of this one on data from the minor before; `nil` if this one will do.
+    ///
+    /// - Source: etcd's pull request 22804. Before 3.7.4, 3.7 panics on entries that 3.5 has left in the log.
+    package func substitute(after old: Self) -> Self? {
+        let least = Self(major: 3, minor: 7, patch: 4)
+        return minor == least.minor && old.minor < minor && self < least ? least : nil
+    }
+
     private init(major: Int, minor: Int, patch: Int) {
         (self.major, self.minor, self.patch) = (major, minor, patch)
     }
@@ -62,7 +70,11 @@ public struct EtcdVersion: Sendable, Hashable, Comparable, CustomStringConvertib
         if major != old.major || minor > old.minor + 1 {
             return ("an upgrade from \(old) to \(self) skips a minor release", "upgrade to \(next) first")
         }
-        guard let needed = stop(after: old) else { return nil }
+        guard let needed = stop(after: old) else {
+            return substitute(after: old).map {
+                ("\(self) may be unable to replay the log of \(old)", "use \($0) or a later release")
+            }
+        }
         let stop = advisedStop(after: old) ?? needed
         return (
             "\(self) may treat members as learners, or removed members as current, if the data is from \(old)",

@@ -37,6 +37,8 @@ struct Program: Sendable {
             randomID: { "id-\(machine)-\(caller.life)" }
         )
         dependencies.peers = SimulatedPeers(caller: caller)
+        let trials = SimulatedTrials(caller: caller)
+        dependencies.rehearse = { try await trials.rehearse($0) }
         dependencies.exits = { _ in
             let count = try? await caller.take("read the journal") { $0.machines[machine].exits }
             return Array(repeating: "failed to open database: invalid database", count: count ?? 0)

@@ -79,6 +79,13 @@ struct SimulatedHost: MemberHost {
 
     func start(_ start: EtcdStart) async throws {
         try await act("start \(start.state)") { [machine = caller.machine] world, volume in
+            if start.isFormer {
+                guard let program = world.machines[machine].program, program.release == start.release else {
+                    throw NoFormerProgram()
+                }
+                if world.machines[machine].process == nil { try world.run(machine, volume, start, as: program) }
+                return
+            }
             guard start.release == world.release.release else { throw Self.broken }
             if let process = world.machines[machine].process {
                 if process.release == world.release { return }
@@ -90,7 +97,7 @@ struct SimulatedHost: MemberHost {
                 // Either it comes back at once, or it is started later.
                 guard !world.chance(20) else { return }
             }
-            try world.run(machine, volume, start)
+            try world.run(machine, volume, start, as: world.release)
         }
     }
 
@@ -139,6 +146,7 @@ extension World {
         let entries = writes.sorted().map { EtcdLog.Entry.write($0) } + [.configuration(configuration)]
         etcd.logs.append(EtcdLog(token: start.token, entries: entries))
         let cluster = etcd.logs.count - 1
+        triedMinors[cluster] = [release.minor]
         if !writes.isEmpty || isRestoring {
             etcd.lawful = cluster
             etcd.acknowledged.formIntersection(writes)
@@ -151,7 +159,7 @@ extension World {
     }
 
     /// Starts etcd on a volume.
-    mutating func run(_ machine: Int, _ volume: Int, _ start: EtcdStart) throws {
+    mutating func run(_ machine: Int, _ volume: Int, _ start: EtcdStart, as release: Declaration) throws {
         guard !volumes[volume].isBlank else { throw Failure(.waiting, code: "unmounted", "not mounted") }
         if volumes[volume].data == nil {
             switch start.state {
@@ -159,7 +167,8 @@ extension World {
             case .existing: volumes[volume].data = try join(machine, start)
             }
         }
-        giveToRelease(volume)
+        machines[machine].program = release
+        try give(volume, to: release)
         guard volumes[volume].data?.isDamaged != true else {
             machines[machine].exits += 1
             throw Failure(.transient, code: "etcd-not-running", "it has ended")
@@ -174,15 +183,23 @@ extension World {
         }
     }
 
-    /// Lets the declared release take over the data on a volume.
-    private mutating func giveToRelease(_ volume: Int) {
+    /// Lets a release take over the data on a volume.
+    private mutating func give(_ volume: Int, to release: Declaration) throws {
         guard let data = volumes[volume].data else { return }
         let voters = etcd.logs[data.cluster].configuration(at: etcd.logs[data.cluster].entries.count)?.voters ?? []
         let oldest =
             volumes.compactMap(\.data)
             .filter { $0.cluster == data.cluster && voters.contains($0.memberID) }
             .map(\.minor).min() ?? data.minor
-        if release.minor < data.minor { violate("etcd 3.\(release.minor) was started on data from 3.\(data.minor)") }
+        if release.minor < data.minor {
+            if release.minor + 1 < data.minor || volumes[volume].note?.releases?.oldest != release.release {
+                violate("etcd 3.\(release.minor) was started on data that 3.\(data.minor) has served")
+            }
+            // etcd refuses to go back once every voter has reached the new minor.
+            if oldest > release.minor { throw Failure(.transient, code: "etcd-not-running", "invalid downgrade") }
+        } else if triedMinors[data.cluster]?.contains(release.minor) != true {
+            violate("etcd 3.\(release.minor) was started without a backup that it has served")
+        }
         if release.minor > min(oldest, data.minor) + 1 {
             violate("etcd 3.\(release.minor) was started although there is data from 3.\(oldest)")
         }

@@ -39,6 +39,8 @@ struct World: Sendable {
     var availableSince: Int?
     /// The turn of the last backup.
     var lastBackup: Int?
+    /// The minor releases that each cluster was created with, or that have served a backup of it.
+    var triedMinors: [Int: Set<Int>] = [:]
 
     init(seed: UInt64, traced: Bool) {
         random = Seeded(seed)
@@ -91,6 +93,8 @@ struct Machine: Sendable {
     /// The turn since which a fault keeps it from serving; `nil` if there is none.
     var troubledSince: Int?
     var process: EtcdProcess?
+    /// What it has started last, of which it keeps a copy.
+    var program: Declaration?
     /// How often etcd has exited over damaged data since it last ran.
     var exits = 0
     /// Whether an operator has ordered its member to start.

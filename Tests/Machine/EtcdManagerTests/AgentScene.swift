@@ -15,6 +15,7 @@ final class AgentScene: MemberHost {
         var acts: [String] = []
         var lacksProgram = false
         var cannotStart = false
+        var hasFormerProgram = false
         var room: VolumeSpace?
     }
 
@@ -65,6 +66,8 @@ final class AgentScene: MemberHost {
     var note: VolumeNote? { state.withLock { $0.volume.note } }
     var isRunning: Bool { state.withLock { $0.process != .stopped } }
     func lackProgram() { state.withLock { $0.lacksProgram = true } }
+    func keepFormerProgram() { state.withLock { $0.hasFormerProgram = true } }
+    func outdateEtcd() { state.withLock { $0.process = .running(isCurrent: false) } }
     func failToStart() { state.withLock { $0.cannotStart = true } }
     func stopEtcd() { state.withLock { $0.process = .stopped } }
     /// Sets the free space on a volume of 2 GiB, in MiB.
@@ -120,18 +123,24 @@ final class AgentScene: MemberHost {
         return try await agent.tick(Self.spec(release, members))
     }
 
-    func agent(etcd: ScriptedMembers = ScriptedMembers(), backups: (any BackupVault)? = nil) -> EtcdAgent {
-        EtcdAgent(
+    func agent(
+        etcd: ScriptedMembers = ScriptedMembers(),
+        backups: (any BackupVault)? = nil,
+        rehearse: (@Sendable (MinorUpgrade) async throws -> Void)? = nil
+    ) -> EtcdAgent {
+        var dependencies = EtcdAgent.Dependencies(
+            registers: registers,
+            host: self,
+            etcd: etcd,
+            backups: backups ?? NoBackups(),
+            now: { .zero },
+            randomID: { "0123" }
+        )
+        dependencies.rehearse = rehearse
+        return EtcdAgent(
             place: EtcdAgent.Place(machine: "m", member: "a", address: "10.0.0.1", clientURL: "https://10.0.0.1:2379"),
             holder: "m-1",
-            dependencies: EtcdAgent.Dependencies(
-                registers: registers,
-                host: self,
-                etcd: etcd,
-                backups: backups ?? NoBackups(),
-                now: { .zero },
-                randomID: { "0123" }
-            )
+            dependencies: dependencies
         )
     }
 
@@ -176,8 +185,9 @@ final class AgentScene: MemberHost {
         throw Failure(.waiting, code: "etcd-version-differs", "another release is installed")
     }
     func start(_ start: EtcdStart) throws {
+        if start.isFormer, !state.withLock(\.hasFormerProgram) { throw NoFormerProgram() }
         if state.withLock(\.cannotStart) { throw Failure(.transient, code: "etcd-not-running", "it ended") }
-        act("start \(start.release ?? "any")") { $0.process = .running(isCurrent: true) }
+        act("start \(start.release ?? "any")") { $0.process = .running(isCurrent: !start.isFormer) }
     }
     func room() -> VolumeSpace? { state.withLock(\.room) }
     func stop() { act("stop") { $0.process = .stopped } }

@@ -24,6 +24,7 @@ import Testing
         // If the record does not say, the volume decides.
         ("3.5.21", nil, "3.4.23", "older"), ("3.4.23", nil, "3.6.4", "skips 3.5"),
         ("3.5.21", "3.5.21", "4.0.0", "skips"),
+        ("3.6.16", "3.6.16", "3.7.3", "declare 3.7.4 or later"),
         // 3.6 cannot handle what early 3.5 patches left behind.
         ("3.5.25", "3.5.25", "3.6.4", "etcd 3.6.4 needs every member to run 3.5.26 or later first"),
         ("3.5.16", "3.5.30", "3.6.4", "there is still data from 3.5.16"), ("3.5.16", nil, "3.6.4", "data from 3.5.16"),

@@ -72,6 +72,20 @@ import Testing
         #expect(await machine.files["/mnt/kopslite/etcd-main/data"]?.status.mode == 0o700)
     }
 
+    @Test func theFormerReleaseStartsFromTheCopy() async throws {
+        await provision()
+        var former = Self.start(.existing)
+        (former.release, former.isFormer) = ("3.4.23", true)
+        try await service().ensureRunning(Self.start(.new))
+        try await service().stop()
+        await install("3.5.30")
+        try await service(version: "3.5.30").ensureRunning(former)
+        #expect(try await machine.read(service().unit.binary) == Array("3.4.23".utf8))
+        #expect(try await service(version: "3.5.30").process() == .running(isCurrent: false))
+        former.release = "3.4.1"
+        await #expect(throws: NoFormerProgram.self) { try await service(version: "3.5.30").ensureRunning(former) }
+    }
+
     /// What `Tests/cis/check` judges.
     @Test func theDataDirectoryIsAsReviewed() async throws {
         await provision()

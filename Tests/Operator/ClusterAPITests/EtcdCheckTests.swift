@@ -154,7 +154,9 @@ struct EtcdCheckTests {
             ("3.4.23", "3.4.23", nil), ("3.4.23", "3.4.24", nil), ("3.4.23", "3.5.0", nil),
             ("3.4.23", "3.6.4", "an upgrade from 3.4.23 to 3.6.4 skips a minor release; upgrade to 3.5 first"),
             ("3.5.1", "3.4.23", "3.4.23 is older than 3.5.1, which wrote the data; use 3.5.1 or a later release"),
-            ("3.5.26", "3.6.4", nil), ("3.5.30", "3.6.0", nil), ("3.5.1", "3.5.26", nil), ("3.6.11", "3.7.0", nil),
+            ("3.5.26", "3.6.4", nil), ("3.5.30", "3.6.0", nil), ("3.5.1", "3.5.26", nil), ("3.6.11", "3.7.4", nil),
+            ("3.7.0", "3.7.3", nil),
+            ("3.6.11", "3.7.3", "3.7.3 may be unable to replay the log of 3.6.11; use 3.7.4 or a later release"),
             (
                 "3.6.10", "3.7.0",
                 "3.7.0 may treat members as learners, or removed members as current, if the data is from 3.6.10; upgrade every member to 3.6.11 or a later 3.6 release first"

@@ -69,6 +69,7 @@ public actor EtcdChild {
     }
 
     fileprivate func ensureRunning(_ unit: EtcdUnit, _ start: EtcdStart) async throws {
+        if start.isFormer { throw NoFormerProgram() }
         try start.requireRelease(unit.version)
         if try await process(unit) == .running(isCurrent: true) { return }
         try await checkStart(unit)

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
+import FoundationEssentials
 import Processes
 import StateStore
 
@@ -85,6 +86,23 @@ extension EtcdSite {
             },
             source: { BackupSource(of: try await record()) }
         )
+    }
+
+    /// Tries new minors in the background; a failed trial is repeated after increasing pauses.
+    func rehearsal(on volume: MemberVolume) -> @Sendable (MinorUpgrade) async throws -> Void {
+        let (pending, attempts) = (PendingBackup(now: now, inBackground: { runInBackground($0) }), BackupAttempts())
+        return { upgrade in
+            let work = "\(upgrade.start.token) \(upgrade.step)"
+            try await pending.take(before: upgrade.step, work) {
+                let store = try backupStore()
+                let trial = ReleaseTrial(upgrade: upgrade, site: self, volume: volume, backups: store)
+                // Without a pause, so that the upgrade goes on as soon as there is room.
+                try await trial.requireRoom()
+                try await attempts.run(.before(work), pausingAtMost: BackupKeeper.longestProofPause, now: { Date() }) {
+                    try await trial.run(with: try await taker(store, volume), of: BackupSource(of: try await record()))
+                }
+            }
+        }
     }
 
     private func backupStore() throws -> BackupStore {

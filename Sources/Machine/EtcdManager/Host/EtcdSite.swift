@@ -142,6 +142,7 @@ extension EtcdSite {
         )
         dependencies.peers = peers
         dependencies.isOnTrial = isOnTrial
+        dependencies.rehearse = rehearsal(on: volume)
         dependencies.exits = { await exits?.errors(within: $0) ?? [] }
         return EtcdAgent(place: place, holder: "\(place.machine)-\(randomID())", dependencies: dependencies)
     }

@@ -67,8 +67,8 @@ extension EtcdAgent {
             code: "etcd-version-refused",
             "member \(place.member) of etcd \(record.clusterName)/\(record.etcdCluster) is left as it is: \(reason)",
             hint:
-                "declare the previous release, or the next minor; to go back, declare the older release and restore a"
-                + " backup taken with it: \(record.commands.restore())"
+                "declare the previous release, or the next minor; to go back, declare the older release (an update"
+                + " needs --allow-downgrade) and restore a backup taken with it: \(record.commands.restore())"
         )
     }
 
@@ -107,7 +107,7 @@ extension EtcdAgent {
     }
 
     /// The messages for problems of this machine's member.
-    func trouble(_ round: Round) -> MemberProblem {
-        MemberProblem(of: place.member, in: round.record, growth: round.spec.growth)
+    func trouble(_ round: Round, releases: ReleaseRange? = nil) -> MemberProblem {
+        MemberProblem(of: place.member, in: round.record, growth: round.spec.growth, releases: releases)
     }
 }

@@ -87,33 +87,89 @@ extension EtcdAgent {
             if observation.isRunning { try await dependencies.host.stop() }
             return
         }
+        let (member, release) = (place.member, round.spec.release)
+        let earlier = upgradeWait.take()
+        var mayStart = true
         switch observation.process {
         case .running(isCurrent: true): return
-        case .running(isCurrent: false):
-            guard rules.allow(.restart(member: place.member, view: await view(of: round))) else { return }
+        case .running(isCurrent: false): mayStart = rules.allow(.restart(member: member, view: await view(of: round)))
         case .stopped: break
         }
-        let release = round.spec.release
-        let act = RiskyAction.run(
-            release: release,
-            member: place.member,
-            data: observation.releases,
-            record: round.record
-        )
-        guard rules.allow(act) else { return }
-        try await commit(observation, to: release)
+        // A member whose trial has failed gets no turn until one has passed.
+        guard mayStart || earlier != nil else { return }
         let peers = round.spec.peerURLs(of: round.record.members.keys)
-        try await dependencies.host.start(
-            EtcdStart(state: state, token: round.record.token, member: place.member, peers: peers, release: release)
-        )
+        let start = EtcdStart(state: state, token: round.record.token, member: member, peers: peers, release: release)
+        guard rules.allow(.run(release: release, member: member, data: observation.releases, record: round.record))
+        else {
+            try await resumeFormer(observation, start)
+            return
+        }
+        let others = round.reports.sorted { $0.key < $1.key }.compactMap { name, report in
+            name != member && report.incarnation == round.record.members[name]?.incarnation ? report.releases : nil
+        }
+        let upgrade = MinorUpgrade(start, own: observation.releases, others: others, cluster: round.record.release)
+        if let upgrade, try await !hasPassed(upgrade, round, observation, after: earlier) { return }
+        guard mayStart else { return }
+        try await commit(observation, to: release, from: upgrade?.former)
+        try await dependencies.host.start(start)
     }
 
-    /// Notes on the volume which release is about to take over its data; there is no way back afterwards, so a binary
-    /// of that release must exist.
-    func commit(_ observation: MemberObservation, to release: String?) async throws {
+    /// Whether a new minor has passed its trial; if not, the trial goes on, and the member stays with what it ran.
+    private mutating func hasPassed(
+        _ upgrade: MinorUpgrade,
+        _ round: Round,
+        _ observation: MemberObservation,
+        after earlier: Failure?
+    ) async throws -> Bool {
+        guard let rehearse = dependencies.rehearse else { return true }
+        let view = await view(of: round)
+        let isStalled = view.stalled.contains(place.member)
+        do {
+            if try await resumeFormer(observation, upgrade.start) { return false }
+        } catch let failure as Failure where failure.code == "etcd-not-running" && isStalled {
+            // The new release may be what mends it.
+        }
+        var upgrade = upgrade
+        upgrade.endpoint = view.endpoint ?? (view.statuses[place.member] == nil ? nil : place.clientURL)
+        // The files of an etcd that may be at work are no backup.
+        guard upgrade.endpoint != nil || observation.hasData && (!observation.isRunning || isStalled) else {
+            upgradeWait = earlier
+            return false
+        }
+        try await dependencies.host.checkStart()
+        do {
+            try await rehearse(upgrade)
+            return true
+        } catch let error as CancellationError {
+            throw error
+        } catch let failure as Failure where failure.code == PendingBackup.underWay {
+            upgradeWait = earlier ?? failure
+        } catch {
+            // In its first wording: a report that changed with every byte would be written on every pass.
+            let delay = upgrade.delay(by: error, growth: round.spec.growth)
+            upgradeWait = earlier?.message == delay.message && earlier?.hint == delay.hint ? earlier : delay
+        }
+        return false
+    }
+
+    /// Starts a stopped member with the release that its data is from, if the machine still has that program.
+    ///
+    /// - Returns: Whether it has started it.
+    @discardableResult
+    func resumeFormer(_ observation: MemberObservation, _ start: EtcdStart) async throws -> Bool {
+        guard !observation.isRunning, let releases = observation.releases, !releases.spansMinors else { return false }
+        var start = start
+        (start.release, start.isFormer) = (releases.newest, true)
+        do { try await dependencies.host.start(start) } catch is NoFormerProgram { return false }
+        return true
+    }
+
+    /// Notes on the volume which release is about to take over its data, so a binary of that release must exist;
+    /// `former` is the cluster's release, for a member without data.
+    func commit(_ observation: MemberObservation, to release: String?, from former: String? = nil) async throws {
         try await dependencies.host.checkStart()
         guard let release, var note = observation.note else { return }
-        var releases = observation.releases ?? ReleaseRange(release)
+        var releases = observation.releases ?? ReleaseRange(former ?? release)
         releases.add(release)
         guard note.releases != releases else { return }
         note.releases = releases
@@ -155,9 +211,15 @@ extension EtcdAgent {
             report.trouble = AgentFailure(trouble(round).damaged(damage))
         } else if observation.isRunning {
             let room = try await dependencies.host.room()
-            report.trouble = watch.look(room, status, trouble(round), exits: exits, at: dependencies.now()).map {
+            let problem = trouble(round, releases: note.releases)
+            report.trouble = watch.look(room, status, problem, exits: exits, at: dependencies.now()).map {
                 AgentFailure($0)
             }
+        }
+        if let delay = upgradeWait, delay.code == MinorUpgrade.delayed {
+            report.isUpgradeDelayed = true
+            report.trouble?.message += "; \(delay.message)"
+            report.trouble = report.trouble ?? AgentFailure(delay)
         }
         return report
     }

@@ -12,18 +12,34 @@ extension EtcdAgent {
         guard let note = observation.note else { return false }
         let isConfirmed = if isConfirmed || note.alone { true } else { try await isConfirmedByPeers(note) }
         try rules.check(.startUnrecorded(note: note, hasData: observation.hasData, isConfirmed: isConfirmed))
-        try rules.check(.run(release: spec.release, member: note.member, data: observation.releases, record: nil))
-        try await commit(observation, to: spec.release)
-        try await dependencies.host.start(
-            EtcdStart(
-                state: .existing,
-                token: "\(note.id)-\(note.epoch)",
-                member: note.member,
-                peers: spec.peerURLs(of: [note.member]),
-                release: spec.release
-            )
+        let start = EtcdStart(
+            state: .existing,
+            token: "\(note.id)-\(note.epoch)",
+            member: note.member,
+            peers: spec.peerURLs(of: [note.member]),
+            release: spec.release
         )
+        let act = RiskyAction.run(release: spec.release, member: note.member, data: observation.releases, record: nil)
+        var obstacle = rules.refusal(of: act)
+        if obstacle == nil { obstacle = await untriedMinor(start, note, spec) }
+        if let obstacle {
+            guard try await resumeFormer(observation, start) else { throw obstacle }
+            return true
+        }
+        try await commit(observation, to: spec.release)
+        try await dependencies.host.start(start)
         return true
+    }
+
+    /// The failure if a start would be the first of a new minor, whose backup needs the store.
+    private func untriedMinor(_ start: EtcdStart, _ note: VolumeNote, _ spec: EtcdSpec) async -> Failure? {
+        guard dependencies.rehearse != nil, MinorUpgrade(start, own: note.releases, others: [], cluster: nil) != nil
+        else { return nil }
+        let addresses = (note.voters ?? [:]).filter { $0.key != note.member }.compactMap(\.value.address).sorted()
+        let notes = await dependencies.peers?.answers(from: addresses).map(\.note) ?? []
+        let others = notes.filter { $0.id == note.id && $0.epoch == note.epoch }.compactMap(\.releases)
+        return MinorUpgrade(start, own: note.releases, others: others, cluster: nil)?
+            .delay(by: RegisterError.unavailable(reason: "a backup needs the cluster's record"), growth: spec.growth)
     }
 
     /// Notes who can confirm this machine's member later.

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 
 extension EtcdAgent {
     /// What is still awaited after a pass.
@@ -42,6 +43,10 @@ extension EtcdAgent {
         if let hold = await hold(report, round) {
             outlook.member = hold
             outlook.hint = hint(record, place.member)
+        }
+        if let wait = upgradeWait, outlook.member != nil, !record.isRestoring {
+            outlook.member = "its upgrade: \(wait.chain)"
+            outlook.hint = wait.hint
         }
         if lead.step == nil, let first = lead.silent.first {
             outlook.cluster = outlook.cluster ?? "member \(lead.silent.joined(separator: ", ")) to become healthy"

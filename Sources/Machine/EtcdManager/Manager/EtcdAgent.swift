@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 import EtcdRecords
 public import FoundationEssentials
 public import NodeAPI
@@ -34,6 +35,9 @@ public struct EtcdAgent: Sendable {
         package var exits: @Sendable (Duration) async -> [String] = { _ in [] }
         /// Whether this machine's etcd has new settings that have yet to prove themselves.
         package var isOnTrial: @Sendable () -> Bool = { false }
+        /// Returns once a new release has served a new backup, and until then throws as ``BackupVault`` does; `nil` if
+        /// releases are not tried.
+        package var rehearse: (@Sendable (MinorUpgrade) async throws -> Void)?
 
         /// Creates the dependencies.
         public init(
@@ -95,6 +99,8 @@ public struct EtcdAgent: Sendable {
     public private(set) var warning: AgentFailure?
     /// Why this leader could not begin the restore that an operator has commanded; it keeps trying.
     var restoreFailure: (command: String, failure: AgentFailure)?
+    /// Why this machine's member does not start a new minor yet: its trial is under way, or has failed.
+    var upgradeWait: Failure?
     /// The member that is being defragmented and cannot do anything else.
     public var paused: String?
 

@@ -156,6 +156,7 @@ public enum LeaderStep: Sendable, Equatable {
         if isLost(member, view) || isUnwanted, rules.allow(.remove(member: member, view: view, spec: spec)) {
             return .beginRemoval(member: member)
         }
+        if report?.isUpgradeDelayed == true { return .endRestart(member: member) }
         // The turn is given back if the member is needed to keep a quorum: whatever troubles the others comes first.
         let isNeeded =
             report?.isCurrent == false && view.isHealthy(member)
@@ -202,6 +203,7 @@ extension LeaderStep {
     private static func restart(_ view: MembershipView, _ rules: SafetyRules) -> LeaderStep? {
         guard view.record.members.count > 1 else { return nil }
         let owing = view.record.voters.filter { view.reports[$0]?.isCurrent == false && view.isReached($0) }
+            .filter { view.reports[$0]?.isUpgradeDelayed != true }
         let silent = owing.filter { !view.isHealthy($0) }
         let leads = owing.filter { view.statuses[$0].map { $0.leader == $0.memberID } == true }
         return (silent + owing.filter { !silent.contains($0) && !leads.contains($0) } + leads)

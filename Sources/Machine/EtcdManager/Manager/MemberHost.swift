@@ -52,6 +52,8 @@ public struct EtcdStart: Sendable, Equatable {
     public var peers: [String: String]
     /// The release that was found to suit the data; a host that would now run another one throws instead.
     public var release: String?
+    /// Whether that is the release that ran last, not the declared one; a host without it throws ``NoFormerProgram``.
+    package var isFormer = false
 
     /// Refuses to continue with a release other than the one that was checked.
     ///

@@ -18,8 +18,11 @@ struct MemberProblem: Sendable {
     private let commands: OperatorCommands
     /// How to make its volume larger.
     private let growth: String
+    /// The releases that its data may be from.
+    private let releases: ReleaseRange?
 
-    init(of member: String, in record: ClusterRecord, growth: String) {
+    init(of member: String, in record: ClusterRecord, growth: String, releases: ReleaseRange? = nil) {
+        self.releases = releases
         subject = "member \(member) of etcd \(record.clusterName)/\(record.etcdCluster)"
         etcdCluster = record.etcdCluster
         commands = record.commands
@@ -62,13 +65,19 @@ struct MemberProblem: Sendable {
 
     /// etcd exits again and again, for a reason that is not known to lie in its data.
     func crashing(_ error: String) -> Failure {
-        Failure(
+        let remedy =
+            if let releases, releases.spansMinors {
+                "etcd \(releases.newest) has not served from this data: declare a later patch release of it, or"
+                    + " \(releases.oldest) again"
+            } else {
+                "if its data is the cause and a majority is healthy, rename the directory data on its volume, and the"
+                    + " member is rebuilt"
+            }
+        return Failure(
             .waiting,
             code: MemberReport.silentCode,
             "\(subject) exits whenever it starts: \(error)",
-            hint:
-                "see journalctl -u etcd-\(etcdCluster) on its machine; if its data is the cause and a majority is healthy,"
-                + " rename the directory data on its volume, and the member is rebuilt"
+            hint: "see journalctl -u etcd-\(etcdCluster) on its machine; \(remedy)"
         )
     }
 

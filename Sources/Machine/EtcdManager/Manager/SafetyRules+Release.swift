@@ -4,12 +4,14 @@ import Core
 extension SafetyRules {
     /// Rules that keep data from a release of etcd that cannot take it over.
     ///
-    /// - Source: etcd's upgrade guides: one minor at a time, and never back. Patch releases share their data format,
-    ///   but 3.6 cannot handle what early 3.5 patches left behind (``EtcdVersion/stop(after:)``).
+    /// - Source: etcd's upgrade guides: one minor at a time, and back only before the cluster has reached it. Patch
+    ///   releases share their data format, but 3.6 cannot handle what early 3.5 patches left behind
+    ///   (``EtcdVersion/stop(after:)``).
     static let releaseRules: [Rule] = [
         Rule(name: "release-never-older") { act in
             guard let found = releases(of: act), let declared = MinorRelease(found.declared) else { return nil }
-            let known = [found.data?.newest, found.cluster].compactMap { $0.flatMap(MinorRelease.init) }
+            // A release that has never served does not count. Should it have, unseen, the older one refuses to start.
+            let known = [found.data?.oldest, found.cluster, serving(act)].compactMap { $0.flatMap(MinorRelease.init) }
             guard let newer = known.max(), declared < newer else { return nil }
             return "etcd \(declared) is older than \(newer), which the data is from"
         },
@@ -30,7 +32,20 @@ extension SafetyRules {
             return "etcd \(declared) needs every member to run \(stop) or later first, and there is still data from"
                 + " \(oldest): declare \(stop) or a later \(stop.major).\(stop.minor) release"
         },
+        Rule(name: "release-only-if-it-reads-the-log") { act in
+            guard let found = releases(of: act), found.data?.newest != found.declared,
+                let old = (found.data?.oldest ?? found.cluster).flatMap(EtcdVersion.init(reported:)),
+                let substitute = EtcdVersion(reported: found.declared)?.substitute(after: old)
+            else { return nil }
+            return "etcd \(found.declared) may be unable to replay the log of \(old): declare \(substitute) or later"
+        },
     ]
+
+    /// The release with which a member that is to restart serves; its volume may not have noted that yet.
+    private static func serving(_ act: RiskyAction) -> String? {
+        guard case .restart(let member, let view) = act, view.isHealthy(member) else { return nil }
+        return view.statuses[member]?.version
+    }
 
     /// The release that an act would run, those of the member's data, and that of the whole cluster.
     private static func releases(of act: RiskyAction) -> (declared: String, data: ReleaseRange?, cluster: String?)? {

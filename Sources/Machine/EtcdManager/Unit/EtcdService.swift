@@ -58,6 +58,13 @@ public struct EtcdService: Sendable {
     /// - Throws: ``Failure`` as ``process()`` and ``checkStart()``, `etcd-not-running` (transient) if systemd cannot
     ///   start it.
     public func ensureRunning(_ start: EtcdStart) async throws {
+        if start.isFormer, let release = start.release, release != unit.version {
+            var unit = unit
+            unit.version = release
+            let former = EtcdService(node: node, unit: unit, program: self.program, source: source, programs: programs)
+            guard try await former.startable() != nil else { throw NoFormerProgram() }
+            return try await former.ensureRunning(start)
+        }
         try start.requireRelease(unit.version)
         let program = try await requireStartable()
         let task = try task()

@@ -12,6 +12,7 @@ struct EtcdVersionCheck {
     let store: any StateStore
     /// Those that are not damaged, by etcd cluster.
     let records: [String: ClusterRecord]
+    var allowsDowngrade = false
 
     /// Checks the releases that have written the data, which may be older than the published one.
     ///
@@ -23,11 +24,32 @@ struct EtcdVersionCheck {
         var warnings: [String] = []
         for etcd in cluster.etcdClusters {
             guard let new = EtcdVersion(etcd.version) else { continue }
-            let releases = try await releases(of: etcd.name, before: new, published: published.etcd(etcd.name)?.version)
-            let refusals = releases.compactMap { EtcdVersion($0).flatMap { new.refusal(after: $0) } }
-            guard let refusal = refusals.first else {
-                guard let old = releases.compactMap({ EtcdVersion($0) }).min(), let stop = new.advisedStop(after: old)
-                else { continue }
+            let former = published.etcd(etcd.name)?.version
+            var releases = try await releases(of: etcd.name, before: new, published: former).compactMap {
+                EtcdVersion($0)
+            }
+            let restore = OperatorCommands(cluster.name, etcd.name).restore()
+            if let ahead = releases.max(), ahead.minor > new.minor {
+                guard allowsDowngrade || former == etcd.version || isUnfinished(after: new) else {
+                    throw Failure(
+                        .permanent,
+                        code: "etcd-version-refused",
+                        "the version of etcd \(etcd.name) of \(cluster.name) cannot be changed: \(new) is older than"
+                            + " \(ahead), which wrote the data",
+                        hint: "use \(ahead) or a later release; to go back and lose the writes since the upgrade, add"
+                            + " --allow-downgrade, and then restore a backup: \(restore)"
+                    )
+                }
+                warnings.append(
+                    "members of etcd \(etcd.name) that have served with \(ahead) keep it, and fail validation, until"
+                        + " that minor is declared again or a backup of \(new) is restored: \(restore)"
+                )
+                releases.removeAll { $0.minor > new.minor }
+            }
+            // A release that already serves is no step; a member that has yet to take it refuses by itself.
+            if releases.contains(new) { releases.removeAll { new.substitute(after: $0) != nil } }
+            guard let refusal = releases.compactMap({ new.refusal(after: $0) }).first else {
+                guard let old = releases.min(), let stop = new.advisedStop(after: old) else { continue }
                 warnings.append(
                     "etcd's guide asks for \(stop) before \(new), and etcd \(etcd.name) runs \(old);"
                         + " the difference concerns data of etcd's former API v2, which Kubernetes does not write"
@@ -44,7 +66,12 @@ struct EtcdVersionCheck {
         return warnings
     }
 
-    /// The oldest release in use, and the newest that has opened each member's data; the published one if there is no data yet.
+    /// Whether some member has not left a minor yet; it may need the way back, and all etcd clusters share a release.
+    private func isUnfinished(after release: EtcdVersion) -> Bool {
+        records.values.contains { $0.release.flatMap(EtcdVersion.init(reported:))?.minor == release.minor }
+    }
+
+    /// The oldest release in use, and the last that has served each member's data; the published one if there is no data yet.
     private func releases(of etcdCluster: String, before new: EtcdVersion, published: String?) async throws -> [String]
     {
         let place = EtcdPlace(cluster.name, etcdCluster, in: store)
@@ -75,7 +102,7 @@ struct EtcdVersionCheck {
             let report =
                 try await changesMinor
                 ? reading("the report of member \(name)") { try await place.registers.read(slot) } : place.intact(slot)
-            releases.append(report?.value.releases?.newest)
+            releases.append(report?.value.releases?.oldest)
         }
         let known = releases.compactMap(\.self)
         return known.isEmpty ? [published].compactMap(\.self) : known

@@ -31,7 +31,8 @@ struct SourceCheck: UpdatePart {
     func run(beside stored: StoredCluster) async throws -> CheckedSources {
         var etcdWarnings: [String] = []
         if let current = stored.standing.generation {
-            let check = EtcdVersionCheck(cluster: cluster, store: store, records: stored.etcdRecords)
+            var check = EtcdVersionCheck(cluster: cluster, store: store, records: stored.etcdRecords)
+            check.allowsDowngrade = options.allowsDowngrade
             etcdWarnings = try await check.run(against: current)
         }
         let versionChanges = try await VersionCheck(

@@ -27,7 +27,7 @@ package struct UpdateOptions: Sendable {
     package var expectedPlan: String?
     /// Whether to publish specs, secrets and keys that come from an older copy of the store.
     package var acceptsRollback = false
-    /// Whether to publish an older minor release of Kubernetes than the control plane has run.
+    /// Whether to publish an older minor release of Kubernetes or etcd than the control plane has run.
     package var allowsDowngrade = false
     /// Whether the generation waits for no turn, wave, drain or paused update; one is then published even without changes.
     package var isUrgent = false

@@ -51,6 +51,8 @@ public struct MemberReport: Codable, Sendable, Equatable {
     package var isLeaderless: Bool?
     /// Whether etcd has new settings and keeps its turn until they have proven themselves; `nil` means no.
     package var isOnTrial: Bool?
+    /// Whether the trial of a new minor has failed here, so that the member could not use a turn; `nil` means no.
+    package var isUpgradeDelayed: Bool?
     /// The other voters that did not serve when this one did; `nil` for none.
     package var unhealthyPeers: [String]?
 

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Core
 
 /// The releases of etcd that may have written a member's data last.
 ///
@@ -16,6 +17,13 @@ public struct ReleaseRange: Codable, Sendable, Equatable {
         newest = release
     }
 
-    /// Adds a release that is about to take over the data.
-    package mutating func add(_ release: String) { newest = release }
+    /// Whether a new minor has been started on the data, and has not been seen to serve.
+    package var spansMinors: Bool { Self.minor(of: oldest) != Self.minor(of: newest) }
+
+    /// Adds a release that is about to take over the data; going back does not undo what a newer minor has written.
+    package mutating func add(_ release: String) {
+        if Self.minor(of: release) >= Self.minor(of: newest) { newest = release }
+    }
+
+    private static func minor(of release: String) -> Int { EtcdVersion(reported: release)?.minor ?? 0 }
 }

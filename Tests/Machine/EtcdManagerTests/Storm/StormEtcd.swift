@@ -37,6 +37,7 @@ struct StormEtcd: EtcdSupervisor {
     }
 
     func ensureRunning(_ start: EtcdStart) async throws {
+        if start.isFormer { throw NoFormerProgram() }
         let binaries = declared.binaries
         guard start.release == binaries.version else {
             throw Failure(.transient, code: "etcd-declaration-changed", "the declared release has changed")
