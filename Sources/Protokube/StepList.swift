@@ -6,6 +6,7 @@ import Logging
 import Monitoring
 import NodeAPI
 import NodeBuilders
+import PKI
 import StateStore
 import Turns
 
@@ -60,6 +61,7 @@ struct StepList {
             [pods.handover, pods.apiServer, run.turnStep(places, parts.watches, reporter)],
             pods.later,
             cloud.machines,
+            [renewals],
             run.terminationSteps(needs.terminationQueue, needs.termination ?? .init(), on: parts.queues.polls),
             run.clusterSteps(parts.clusterState, reporter, parts.watches, decides),
             needs.isEnrolled ? [balancer] : [],
@@ -124,6 +126,17 @@ struct StepList {
                 job: BackgroundJob(on: recovery)
             ),
         ]
+    }
+
+    private var renewals: RenewalStep {
+        RenewalStep(
+            clusterName: run.boot.clusterName,
+            nodes: { [parts] in try await parts.watches.nodes.all() },
+            open: { [run] in try run.open(run.boot.store) },
+            addresses: { [parts] in try await parts.clusterState.addresses(parts.nodeState) },
+            authority: { [parts] in try await parts.nodeState.inputs().keysets[KeysetName.kubernetes] },
+            decides: decides
+        )
     }
 
     private var balancer: NodeBalancerStep {

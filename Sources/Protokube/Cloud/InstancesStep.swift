@@ -139,7 +139,8 @@ struct InstancesStep: Step {
         guard known != addresses else { return }
         for gone in known.keys where addresses[gone] == nil {
             let reports = try ["nodeup", "protokube", "drift"].map { try layout.status(of: $0, on: gone) }
-            for key in try reports + [layout.admission(of: gone)] { try await store.remove(key, when: .always) }
+            let requests = try [layout.admission(of: gone), layout.certificateRequest(of: gone)]
+            for key in reports + requests { try await store.remove(key, when: .always) }
         }
         try await list.record(addresses: addresses, groups: instances.reduce(into: [:]) { $0[$1.name] = $1.group })
     }

@@ -22,7 +22,8 @@ struct ClusterWatches: Sendable {
     private static let annotations = FieldMask(
         members: Dictionary(
             uniqueKeysWithValues: ([NodeMarking.annotation, InstancesStep.idAnnotation, NodeAnnotation.reboot]
-                + [DrainRecord.annotation, ListeningPorts.annotation, TurnCall.annotation] + TrialNode.annotations)
+                + [DrainRecord.annotation, ListeningPorts.annotation, TurnCall.annotation, NodeAnnotation.renewalKey]
+                + TrialNode.annotations)
                 .map { ($0, .all) }
         )
     )

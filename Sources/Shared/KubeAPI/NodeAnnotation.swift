@@ -9,6 +9,8 @@ package enum NodeAnnotation {
     package static let eventCordon = "kopslite.io/cordoned-for-event"
     /// Tells a drained machine to reboot; it has the ID of the boot to end, so that it works only once.
     package static let reboot = "kopslite.io/reboot"
+    /// Has the public half of the key with which a worker asks for a certificate after its own have ended.
+    package static let renewalKey = "kopslite.io/renewal-key"
 
     /// The patch that sets ``reboot``, or removes it.
     package static func ordering(rebootOf boot: String?) -> JSONValue {

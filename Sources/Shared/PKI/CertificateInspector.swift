@@ -21,6 +21,14 @@ public enum CertificateInspector {
         return (try? inspect(pem: pem))?.belongs(toPrivateKey: key.pemString) == true
     }
 
+    /// Takes a text with a certificate and its key apart: the certificate alone, and what signs with the key.
+    package static func holder(of pem: String) throws -> (certificate: String, sign: ([UInt8]) throws -> [UInt8]) {
+        let certificate = try parse(pem, what: "certificate").serializeAsPEM().pemString
+        let key = try PEMDocument.parseMultiple(pemString: pem).first { $0.discriminator.hasSuffix("PRIVATE KEY") }
+        let signer = try parseKey(key?.pemString ?? "", what: "private key")
+        return (certificate, { try signer.sign(bytes: $0, signatureAlgorithm: .ecdsaWithSHA256).rawRepresentation })
+    }
+
     static func parse(_ pem: String, what: String) throws -> Certificate {
         do {
             guard let document = try PEMDocument.parseMultiple(pemString: pem).first else {
@@ -149,6 +157,14 @@ public struct CertificateFacts: Sendable, Equatable {
     private func isIssued(byAuthority authority: Certificate) -> Bool {
         authority.subject == certificate.issuer
             && authority.publicKey.isValidSignature(certificate.signature, for: certificate)
+    }
+
+    /// Whether a time is within the validity period.
+    package func isValid(at time: Date) -> Bool { time >= notBefore && time < notAfter }
+
+    /// Whether the certificate's own key (ECDSA, as kubelet makes them) has signed a message.
+    package func verifies(_ signature: [UInt8], of message: [UInt8]) -> Bool {
+        certificate.publicKey.isValidSignature(signature, for: message, signatureAlgorithm: .ecdsaWithSHA256)
     }
 
     /// Whether a private key (PEM, PKCS #8 or SEC 1) belongs to the certificate; `false` if the text is not a key.

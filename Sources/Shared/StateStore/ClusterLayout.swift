@@ -19,6 +19,7 @@ public import NodeAPI
 /// <cluster>/admission/<instance>.json                                       a new instance's request for keys, then those
 /// <cluster>/status/<instance>/<agent>.json                                  written by that machine only
 /// <cluster>/status/<instance>/drift.json                                    written by that machine only
+/// <cluster>/status/<instance>/certificate-request                           of a worker whose certificates have ended
 /// <cluster>/jobs/recovered-head                                             lets a recovery be run again
 /// <cluster>/jobs/lease.json                                                 which job changes the cloud
 /// <cluster>/jobs/pending/<digest>.json                                      a change of several objects is unfinished
@@ -26,6 +27,7 @@ public import NodeAPI
 /// <cluster>/rollout/progress.json                                           the progress of the last rolling update
 /// <cluster>/rollout/takeover.json                                           the progress of a takeover from kops
 /// <cluster>/discovery/api.json                                              where the API servers answer
+/// <cluster>/discovery/certificates/<instance>.json                          the answer to that worker, sealed to it
 /// <cluster>/etcd/changed                                                    wakes control planes that are idle
 /// <cluster>/etcd/trials/<group>.json                                        how a control plane has fared with a generation
 /// <cluster>/etcd/<main|events>/identity.json                                the members, and which data they hold
@@ -137,6 +139,15 @@ public struct ClusterLayout: Sendable, Equatable {
     public func statuses(on instance: String) throws(StoreError) -> StoreKey { try key("status", instance) }
     /// A machine's drift report.
     public func drift(on instance: String) throws(StoreError) -> StoreKey { try status(of: "drift", on: instance) }
+    /// The request of a ``CertificateRenewal``; it does not end in `.json`, or it would be taken for a report.
+    package func certificateRequest(of instance: String) throws(StoreError) -> StoreKey {
+        try key("status", instance, Self.certificateRequestName)
+    }
+    static let certificateRequestName = "certificate-request"
+    /// Its answer, in a folder that control planes of the local cloud can write to.
+    package func renewedCertificate(of instance: String) throws(StoreError) -> StoreKey {
+        try key("discovery", "certificates", instance + ".json")
+    }
     /// The cloud account in which the cluster was built, which only operators read.
     package func account() throws(StoreError) -> StoreKey { try key("cloud", "account.json") }
     /// What commands tell each other while they run, which is no part of the cluster.

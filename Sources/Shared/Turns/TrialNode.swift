@@ -55,7 +55,7 @@ package struct TrialNode: Sendable {
     /// Whether it is cordoned for an unattended reboot that has yet to happen.
     let awaitsReboot: Bool
     let hold: (change: String?, generation: Int?)
-    let kubelet: Endpoint?
+    package let kubelet: Endpoint?
     package let trial: Trial?
 
     package init(_ node: JSONValue) {

@@ -17,6 +17,7 @@ extension StoreAccess {
                 common.filter { !$0.verbs.contains(.write) } + [
                     rule([.write], "status", userID, "nodeup.json", for: "the machine's status report"),
                     rule([.write], "status", userID, "drift.json", for: "the machine's drift report"),
+                    rule([.write], "status", userID, ClusterLayout.certificateRequestName, for: "a new certificate"),
                     rule([.read, .write], "admission", "\(userID).json", for: "the machine's keys"),
                 ]
         case .controlPlane:
@@ -33,8 +34,9 @@ extension StoreAccess {
 extension StoreAccess {
     /// The access of control planes, with what they need if a group asks for repair.
     package init(forRepairBesides other: Self, in layout: ClusterLayout) {
+        // The wider rule takes its place, since a condition of Google's has no room for both.
         rules =
-            other.rules + [
+            other.rules.filter { $0.pattern.last != ClusterLayout.certificateRequestName } + [
                 Rule(pattern: [layout.clusterName, "status", "**"], verbs: [.read], purpose: "why a worker is dead"),
                 Rule(
                     pattern: [layout.clusterName, "repairs", "**"],

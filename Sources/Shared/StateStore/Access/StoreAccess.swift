@@ -80,6 +80,7 @@ public struct StoreAccess: Sendable, Equatable {
             Rule(pattern: [cluster] + pattern, verbs: verbs, purpose: purpose)
         }
         let node = group.map { "\($0).json" } ?? "*"
+        let own = instance.map { "\($0).json" } ?? "*"
         var rules = [
             rule([.read], "head", for: "the current generation"),
             rule([.read], "generations", "*", "manifest.json", for: "the generation's manifest"),
@@ -88,27 +89,22 @@ public struct StoreAccess: Sendable, Equatable {
             rule([.write], "status", instance ?? "*", "**", for: "the machine's status reports"),
         ]
         if joins {
-            rules.append(
-                rule(
-                    [.read, .write],
-                    "join",
-                    role.rawValue,
-                    instance.map { "\($0).json" } ?? "*",
-                    for: "the machine's keys, once"
-                )
-            )
+            rules.append(rule([.read, .write], "join", role.rawValue, own, for: "the machine's keys, once"))
         }
         switch role {
         case .node:
             rules += [
                 rule([.read], "private", "node", "**", for: "operators' secrets"),
                 rule([.read], "discovery", "api.json", for: "the API servers' addresses"),
+                rule([.read], "discovery", "certificates", own, for: "a certificate after its own have ended"),
             ]
         case .controlPlane:
             rules += [
                 rule([.read], "generations", "*", "objects", "addons", "*", for: "the add-ons"),
                 rule([.read], "private", "control-plane", "**", for: "the cluster's keys"),
                 rule([.read, .write], "discovery", "api.json", for: "the API servers' addresses"),
+                rule([.read], "status", "*", ClusterLayout.certificateRequestName, for: "requests for certificates"),
+                rule([.read, .write], "discovery", "certificates", "*", for: "the answers to those"),
                 rule([.read, .list, .write], "etcd", "**", for: "etcd membership and backups"),
                 rule([.remove], "etcd", "*", "backups", "**", for: "deletion of expired backups"),
             ]
