@@ -72,6 +72,7 @@ struct NodeRun {
             clock: ContinuousClock(),
             cloud: boot.services.admission
         ).fetch(now: Date())
+        await RenewalKey.provide(on: node)
         let publisher = try StatusPublisher(
             of: boot,
             to: AuthenticatedStore(store, keys: MachineKeyFile(on: node)),

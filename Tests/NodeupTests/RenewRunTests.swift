@@ -17,7 +17,7 @@ import Testing
 /// Renewal of the certificates on a control-plane machine.
 @Suite struct RenewRunTests {
     /// A machine whose certificates have used up a share of their lifetime.
-    private func machine(_ share: Double) async throws -> FakeNode {
+    static func machine(_ share: Double) async throws -> FakeNode {
         let life: TimeInterval = 365 * 86400
         let inputs = try Self.inputs()
         let node = FakeNode()
@@ -35,14 +35,14 @@ import Testing
     }
 
     @Test func nothingIsDoneBeforeTwoThirds() async throws {
-        let node = try await machine(0.65)
+        let node = try await Self.machine(0.65)
         let report = try await RenewRun(node: node).converge()
         #expect(!report.failed && report.changedCount == 0, "\(report.text)")
         #expect(await node.effects.isEmpty)
     }
 
     @Test func allIsRenewedAtTwoThirdsAndNothingElseTouched() async throws {
-        let node = try await machine(0.68)
+        let node = try await Self.machine(0.68)
         let report = try await RenewRun(node: node).converge()
         #expect(!report.failed && report.changedCount == report.tasks.count && !report.tasks.isEmpty)
         #expect(report.text.contains("* certificate:/etc/kubernetes/pki/etcd-main/peer.crt"), "\(report.text)")
@@ -59,7 +59,7 @@ import Testing
     /// Most importantly, the next run finds a key without its certificate.
     @Test(.tier(.integration)) func aCrashAtAnyWriteIsMadeUpFor() async throws {
         for count in 0..<6 {
-            let node = try await machine(0.7)
+            let node = try await Self.machine(0.7)
             await node.crash(afterWrite: count)
             #expect(try await RenewRun(node: node).converge().failed)
             await node.revive()
@@ -84,7 +84,7 @@ import Testing
         #expect(await fixture.node.effects.isEmpty)
     }
 
-    private static func inputs() throws -> NodeInputs {
+    static func inputs() throws -> NodeInputs {
         var inputs = Fixture.inputs("control-plane-1", "10.0.0.10")
         inputs.boot.instanceGroup = "control-plane"
         inputs.config.instanceGroup = "control-plane"

@@ -173,7 +173,13 @@ public struct CertificateTask: DeclaredTask {
         guard facts.belongs(toPrivateKey: keyText) else { return "does not match its key" }
         guard facts.says(profile) else { return "CN=\(facts.commonName) with other names or usages" }
         guard let keyset = try await keyset(on: node), facts.isIssued(by: keyset) else { return "signed by another CA" }
-        return facts.isDue(at: now(), authorityEnd: keyset.end) ? "expires soon" : nil
+        guard facts.isDue(at: now(), authorityEnd: keyset.end) else { return nil }
+        return facts.isValid(at: now()) ? "expires soon" : "not valid now"
+    }
+
+    /// The certificate of the authority that signs; `nil` if it is missing or damaged.
+    package func authority(on node: any NodeReader) async throws -> CertificateFacts? {
+        try await keyset(on: node)?.primaryPair.flatMap { try? CertificateInspector.inspect(pem: $0.certificate) }
     }
 
     func keyset(on node: any NodeReader) async throws -> Keyset? {
@@ -265,7 +271,7 @@ extension CertificateFacts {
     ///
     /// A certificate that expires with its authority is kept until then, since a new one would not last any longer.
     func isDue(at now: Date, authorityEnd: Date) -> Bool {
-        guard now >= notBefore, now < notAfter else { return true }
+        guard isValid(at: now) else { return true }
         let life = notAfter.timeIntervalSince(notBefore)
         return now.timeIntervalSince(notBefore) >= life * 2 / 3 && notAfter < authorityEnd
     }

@@ -23,6 +23,7 @@ struct MonitorCommand: AsyncParsableCommand {
         let (node, http, clock) = (LiveNode(), CurlClient(), ContinuousClock())
         let inputs = try await SealedInputs.required(on: node, by: "monitor", for: "there is nothing to report")
         async let _ = Self.answerDoorbell(of: inputs, on: node)
+        async let _ = RenewalKey.keepPublished(of: inputs, on: node, clock: clock)
         var monitor = MachineMonitor(
             node: node,
             log: { Console.error("nodeup: \($0)") },

@@ -8,7 +8,7 @@ import NodeTasks
 import PKI
 import SystemPackage
 
-/// Asks whether the machine's certificates can be parsed, and fit their keys.
+/// Asks whether the machine's certificates can be parsed, fit their keys, and are valid now.
 struct CertificateProbe {
     let context: ProbeContext
     private var node: any NodeReader { context.node }
@@ -26,9 +26,16 @@ struct CertificateProbe {
             guard !CertificateInspector.isPair(pem: parts.compactMap(\.self).joined(separator: "\n")) else { continue }
             symptoms.append(damage(of: task.certificate, task))
         }
+        symptoms += try await ValidityProbe(context: context).symptoms()
         let own = DamagedCertificateTask()
         guard let path = try await own.find(on: node)?.first else { return symptoms + (try await outdatedSpare()) }
         return symptoms + [damage(of: path, own, restartsKubelet: true)]
+    }
+
+    /// One that somebody has stopped stays so.
+    static func restartKubelet(on node: any NodeWriter) async throws {
+        guard try await node.unit(named: NodeRequirements.kubelet).active == "active" else { return }
+        try await node.changeUnit(NodeRequirements.kubelet, .restart)
     }
 
     private func damage(of path: FilePath, _ task: any NodeTask, restartsKubelet: Bool = false) -> Symptom {
@@ -40,11 +47,7 @@ struct CertificateProbe {
         )
         return Symptom(lossOf: path.string, failure) { node in
             try await task.converge(on: node)
-            // One that somebody has stopped stays so.
-            guard restartsKubelet, try await node.unit(named: NodeRequirements.kubelet).active == "active" else {
-                return
-            }
-            try await node.changeUnit(NodeRequirements.kubelet, .restart)
+            if restartsKubelet { try await Self.restartKubelet(on: node) }
         }
     }
 
@@ -52,7 +55,9 @@ struct CertificateProbe {
         let spare = NodePaths.spareCertificate
         guard context.inputs.config.role == .node, let path = NodePaths.nodeIdentity(of: .node).first,
             let pem = try await node.text(at: path), try await node.text(at: spare) != pem,
-            CertificateInspector.isPair(pem: pem)
+            CertificateInspector.isPair(pem: pem),
+            // A copy of one that has ended would displace the certificate that the machine has just been given.
+            try CertificateInspector.inspect(pem: pem).isValid(at: context.now())
         else { return [] }
         let failure = Failure(
             .transient,

@@ -52,6 +52,15 @@ struct KubeletProbe {
         do {
             if let symptom = try await leaseSymptom() { return [symptom] }
             return readsNode ? try await nodeSymptoms() : []
+        } catch let error as KubeError where error.code == 401 {
+            let failure = Failure(
+                .transient,
+                code: "certificate-refused",
+                "the API server refuses \(NodePaths.nodeIdentity(of: context.inputs.config.role)[0])",
+                hint: "compare the clocks of this machine and the control plane; a worker that has missed a whole"
+                    + " rotation of kubernetes-ca has to be replaced"
+            )
+            return [Symptom(.fault(after: .seconds(60)), of: Subject.lease, failure)]
         } catch {
             let failure = Failure(
                 .waiting,

@@ -45,7 +45,7 @@ enum NodeFootprint {
             Fallback.path, NodePaths.spareCertificate, PendingReboot.ordered, PendingReboot.triedKernel,
             ServedLog.directory, MachineGateSite.path, NodeupUpgrade.state, NodePaths.workingManifests,
             NodePaths.failedManifests, WarmStart.marker, NodePaths.apiOutage, SettingsCheck.memory,
-            "/var/lib/kopslite/failed-tasks.json",
+            "/var/lib/kopslite/failed-tasks.json", RenewalKey.path,
         ]
 
     static let controlPlaneFiles: [FilePath] =

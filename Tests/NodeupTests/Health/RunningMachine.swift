@@ -13,7 +13,7 @@ import SystemPackage
 
 /// A converged worker with its processes and its API server, on a simulated clock.
 actor RunningMachine: CommandRunner, HTTPClient {
-    enum API { case up, down, withFormerLease }
+    enum API { case up, down, withFormerLease, refusing }
 
     static let certificate = NodePaths.requestedCertificates[0]
 
@@ -102,6 +102,12 @@ actor RunningMachine: CommandRunner, HTTPClient {
     func send(_ request: HTTPRequest) throws -> HTTPResponse {
         if request.url.hasSuffix("/healthz") { return HTTPResponse(status: 200) }
         if api == .down { throw FetchError(.transient, code: "connection-refused", "refused") }
+        if api == .refusing || request.url.hasSuffix("/livez") {
+            // `Fixture.now`.
+            let date = "Tue, 14 Nov 2023 22:13:20 GMT"
+            let status: JSONValue = ["kind": "Status", "status": "Failure", "reason": "Unauthorized", "code": 401]
+            return HTTPResponse(status: 401, headers: [("date", date)], body: try status.encoded())
+        }
         let renewal = api == .withFormerLease ? (starts["kubelet.service"]?.time ?? 0) - 2 : seconds
         let time = JSONValue.string((Fixture.now + Double(renewal)).formatted(.iso8601))
         let object: JSONValue = [

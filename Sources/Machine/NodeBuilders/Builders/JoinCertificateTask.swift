@@ -2,7 +2,7 @@
 import Convergence
 import Core
 import FoundationEssentials
-import NodeProtocols
+package import NodeProtocols
 import NodeTasks
 import PKI
 package import SystemPackage
@@ -37,7 +37,7 @@ package struct JoinCertificateTask: NodeTask {
         if let pem { try await Self.install(pem, on: node) }
     }
 
-    static func install(_ pem: String, on node: any NodeWriter) async throws {
+    package static func install(_ pem: String, on node: any NodeWriter) async throws {
         try await node.write(Array(pem.utf8), to: path, attributes: FileAttributes(mode: 0o600, uid: 0, gid: 0))
     }
 
