@@ -118,8 +118,7 @@ package struct EtcdClusterState: Sendable {
                 "etcd is not running on machine \(machine); see its log with "
                     + advice.running("journalctl -u etcd-\(etcdCluster) -n 50", on: machine)
             }
-        return reason.map {
-            "member \(member.name) \(member.trouble == .isCutOff ? "does not serve" : "is not running"): \($0)"
-        }
+        let states: [MachineHealth.Trouble?: String] = [.isCutOff: "does not serve", .isSilent: "is not heard from"]
+        return reason.map { "member \(member.name) \(states[member.trouble] ?? "is not running"): \($0)" }
     }
 }

@@ -54,6 +54,10 @@ extension ValidationReport {
                     Problem(kind: "Store", name: cluster.name, message: $0, needsOperator: true)
                 }
                 report.warnings += findings.warnings.map { Problem(kind: "Store", name: cluster.name, message: $0) }
+                report.warnings += try await UncheckedParts.warnings("the store's disk", of: cluster.name) {
+                    let warning = try await StoreSpace.of(repository.store)?.warning
+                    return warning.map { [Problem(kind: "Store", name: cluster.name, message: $0)] } ?? []
+                }
                 report.warnings += try await UncheckedParts.warnings("DNS and gossip", of: cluster.name) {
                     try await CarrierSurvey.warnings(
                         of: cluster,

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
+import ClusterState
+import Core
 import Foundation
 import ObjectStores
 import StateStore
+import SystemPackage
 
 /// Answers a request that a web server has received for an `https://` store.
 ///
@@ -77,6 +80,12 @@ package struct StoreGateway: Sendable {
                 $0.parts.dropFirst(prefix.parts.count).joined(separator: "/")
             }
             return Reply(status: 200, body: try encodeForStore(names))
+        case "GET" where key.parts == [StoreSpace.name] && holder.machine == nil:
+            guard let space = try StoreSpace.measure(directory.objects.directory.string) else {
+                return Reply(status: 404)
+            }
+            let body = try encodeForStore(space)
+            return Reply(status: 200, version: ObjectVersion(body.sha256), body: body)
         case "GET":
             guard let object = try await store.read(key) else { return Reply(status: 404) }
             guard holder.mayHave(object, at: key) else { return Reply(status: 403) }

@@ -26,6 +26,13 @@ import Toolbox
         try await StoreContract(server.client(server.admin()), writers: 4, rounds: 2).check(law)
     }
 
+    @Test func operatorsLearnThatTheDiskFillsUp() async throws {
+        let space = try #require(try await StoreSpace.of(server.client(server.admin())))
+        #expect(space.size > 0 && space.free <= space.size)
+        #expect(StoreSpace(size: 10 << 30, free: 1 << 30).warning?.contains("1024 of 10240 MiB free") == true)
+        #expect(StoreSpace(size: 100 << 30, free: 6 << 30).warning == nil)
+    }
+
     @Test func aLostAnswerIsNoConflictUnlessSomebodyElseHasWon() async throws {
         let (store, key) = (try await server.client(server.admin()), try StoreKey("a"))
         server.losesAnswer.withLock { $0 = true }
