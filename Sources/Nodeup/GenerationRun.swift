@@ -144,8 +144,21 @@ struct GenerationRun {
                 result.warning ?? trial.waiting(admitted.inputs, "has not ended its trial of the urgent change")
         }
         result.successor = watch.successor
+        // Without the store, the release that waits is unknown; a baked image's files are checked until it has worked.
+        if seen.hasReadStore, await run.reporter.hasWorked { await pruneDownloads(keeping: fallback) }
         guard step != .stayBack else { return result }
         return try await completed(result, of: admitted, by: trial)
+    }
+
+    /// What stays only takes space, so a failure does not end the run.
+    private func pruneDownloads(keeping fallback: Fallback?) async {
+        do {
+            guard let present = try await SealedInputs.read(from: node)?.config else { return }
+            let wayBack = fallback?.config ?? former?.config ?? present
+            try await KeptDownloads.prune(for: present, offered: loaded.inputs.config, wayBack: wayBack, on: node)
+        } catch {
+            Console.error("nodeup: warning: old downloads are not deleted: \(error)")
+        }
     }
 
     /// The operator's last word gets past a damaged record, since nobody may be able to log in and delete it.
@@ -233,8 +246,15 @@ struct GenerationRun {
         await run.reporter.note(fallback)
         // Before the tasks, which may fail again and again while other machines wait for this one.
         let unsettled = admitted.obstacle?.code == TrialCode.waiting ? nil : try await trial.gate.settle()
+        // On a new machine, and beside a way back, the settings are a likelier cause than damage.
+        let context = loader.stage == .new || fallback != nil ? nil : try trial.context(inputs)
+        if let context { await run.reporter.explainWaits { await ServiceProbe.explain($1, of: $0, in: context) } }
         var result = RunResult(try await run.apply(inputs), of: inputs)
+        await run.reporter.explainWaits { $1 }
         result.standing = fallback == nil ? .passed : .failed
+        if let context, let failure = result.failure, let task = result.report?.rootFailures.first?.id {
+            result.failure = await ServiceProbe.explain(failure, of: task, in: context)
+        }
         guard result.failure == nil else { return result }
         try await check(&result, of: inputs, by: trial)
         result.warning = unsettled.map { trial.unannounced($0, in: inputs) }

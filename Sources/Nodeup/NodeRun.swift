@@ -79,7 +79,7 @@ struct NodeRun {
             ended: { await StatusPublisher.note(isWritten: $0, on: node) }
         )
         let reporter = StatusReporter(boot: boot, node: node, now: { Date() }, publish: { publisher.publish($0) })
-        await reporter.note(booted: BootTime.of(node, now: Date()))
+        await reporter.note(booted: BootTime.of(node, now: Date()), as: try await node.bootID())
         let result: RunResult = try await publisher.accompany(on: ContinuousClock()) {
             do {
                 let run = InputsRun(node: node, store: store, reporter: reporter, request: request, options: options)

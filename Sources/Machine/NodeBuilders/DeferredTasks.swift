@@ -12,7 +12,7 @@ package enum DeferredTasks {
     private static let units =
         [
             DriftBuilder.service, DriftBuilder.timer, FollowBuilder.service, FollowBuilder.timer, NodeupService.monitor,
-            NodeupService.repair,
+            NodeupService.repair, NodeupService.disks, DiskBuilder.sweep,
         ] + ServedLog.allCases.map(\.unit)
 
     /// None with kubeadm, which demands the programs.

@@ -14,7 +14,7 @@ package enum NodeGraph {
         SchedulerBuilder(), KubeadmBuilder(), SecretsBuilder(), FileAssetsBuilder(), DriftBuilder(),
         FollowBuilder(), RenewBuilder(), OperatorTasksBuilder(), RegistryBuilder(), ShutdownBuilder(), TimeBuilder(),
         UpdatesBuilder(), NetworkdBuilder(),
-        TokenWebhookBuilder(), MonitorBuilder(), PrivateDirectoriesBuilder(),
+        TokenWebhookBuilder(), MonitorBuilder(), DiskBuilder(), PrivateDirectoriesBuilder(),
     ]
 
     /// The tasks for a machine, which depend only on its inputs.

@@ -82,6 +82,11 @@ package enum NodePaths {
     package static let spareCertificate: FilePath = "/var/lib/kopslite/kubelet-client.pem"
     /// What kubelet's CPU and memory managers have assigned.
     package static let managerCheckpoints = ["cpu", "memory"].map { "/var/lib/kubelet/\($0)_manager_state" }
+    /// The checkpoints over whose damage kubelet exits.
+    package static let checkpoints =
+        managerCheckpoints + ["dra_manager", "allocated_pods", "actuated_pods"].map { "/var/lib/kubelet/\($0)_state" }
+    /// What dd(1) has said at the last attempt to write where kubelet and the runtime do.
+    package static let diskErrors: FilePath = "/run/kopslite/disk-errors"
 
     static let apiServer: FilePath = "/etc/kubernetes/pki/kube-apiserver"
     static let controllerManager: FilePath = "/etc/kubernetes/pki/kube-controller-manager"

@@ -12,4 +12,5 @@ package enum NodeupService {
     /// The services that run an agent all the time.
     package static let agents = [monitor, "nodeup-network.service", DiscoveryBuilder.service, protokube]
     package static let repair = "nodeup-repair.service"
+    package static let disks = "nodeup-disks.service"
 }

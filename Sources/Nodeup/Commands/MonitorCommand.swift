@@ -2,6 +2,7 @@
 import ArgumentParser
 import FoundationEssentials
 import HTTP
+import KubeAPI
 import NodeAPI
 import NodeBuilders
 import NodeOS
@@ -22,7 +23,6 @@ struct MonitorCommand: AsyncParsableCommand {
         try Nodeup.requireRoot()
         let (node, http, clock) = (LiveNode(), CurlClient(), ContinuousClock())
         let inputs = try await SealedInputs.required(on: node, by: "monitor", for: "there is nothing to report")
-        async let _ = Self.answerDoorbell(of: inputs, on: node)
         var monitor = MachineMonitor(
             node: node,
             log: { Console.error("nodeup: \($0)") },
@@ -33,6 +33,8 @@ struct MonitorCommand: AsyncParsableCommand {
             lock: { try RunLock.look(below: "/") },
             context: { ProbeContext(required: try NodeRequirements($0), node: node) }
         )
+        let copies = watch.copies
+        async let _ = Self.watchAPI(of: inputs, on: node, for: copies)
         let start = clock.now
         var nextMetrics = Duration.zero
         while true {
@@ -50,7 +52,7 @@ struct MonitorCommand: AsyncParsableCommand {
         }
     }
 
-    private static func answerDoorbell(of inputs: NodeInputs, on node: LiveNode) async {
+    private static func watchAPI(of inputs: NodeInputs, on node: LiveNode, for copies: CopyWatch) async {
         let clock = ContinuousClock()
         // A machine that joins has no time to spare for attempts that cannot work yet.
         while true {
@@ -62,12 +64,13 @@ struct MonitorCommand: AsyncParsableCommand {
             }
         }
         // Each connection has a client of its own, as in `nodeup network`, and the authorities of the day.
-        let watch = DoorbellWatch(of: inputs.boot.instance) {
+        let client: @Sendable () async throws -> KubeClient = {
             try await (SealedInputs.read(from: node) ?? inputs).apiClient(on: node, http: CurlClient())
         }
+        async let _ = copies.run(on: inputs.boot.instance, client: client)
         await DoorbellRun(
             node: node,
-            watch: watch,
+            watch: DoorbellWatch(of: inputs.boot.instance, client: client),
             role: inputs.config.role,
             clock: clock,
             lock: { try RunLock.look(below: "/") },

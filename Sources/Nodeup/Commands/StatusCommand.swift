@@ -41,7 +41,8 @@ struct StatusCommand: AsyncParsableCommand {
     /// The report of a cluster's node; `nil` on any other machine.
     private func report(on node: LiveNode) async throws -> AgentStatus? {
         guard let bytes = try await node.readIfPresent(StatusReporter.journal) else { return nil }
-        return try AgentStatus(parsing: bytes)
+        let journaled = try AgentStatus(parsing: bytes)
+        return await StatusReporter.newest(on: node) ?? journaled
     }
 
     /// Exits with the status of the most recent of the two.

@@ -92,6 +92,7 @@ struct HealthCheck {
     private mutating func symptoms() async -> [Symptom] {
         let context = context
         var found = await probe("the network", NetworkProbe(context: context).symptoms)
+        found += await probe("the disks", DiskProbe(context: context).symptoms)
         found += await probe("the certificates", CertificateProbe(context: context).symptoms)
         var units: [RunningUnit] = []
         found += await probe("the services") {
@@ -126,7 +127,7 @@ struct HealthCheck {
                 .transient,
                 code: "check-failed",
                 "nodeup cannot check \(subject)",
-                hint: "run \(context.nodeupApply)",
+                hint: await context.remedy(after: NodeupService.monitor),
                 cause: error
             )
             return [Symptom(.fault(after: .seconds(60)), of: subject, failure)]

@@ -8,6 +8,9 @@ import SystemPackage
 
 /// Asks whether the machine still has its address, and passes packets on to its pods.
 struct NetworkProbe {
+    /// The subject of a lost address.
+    static let address = "address"
+
     let context: ProbeContext
     private var node: any NodeReader { context.node }
 
@@ -38,17 +41,15 @@ struct NetworkProbe {
     private func addressSymptoms() async throws -> [Symptom] {
         let boot = context.inputs.boot
         guard IPv4Address(boot.address) != nil, try await !node.hasAddress(boot.address) else { return [] }
-        let isEnrolled = !context.inputs.config.facts.launching.providesMachines
-        let successor =
-            isEnrolled ? "reset the host and enroll it again" : "run kopslite update cluster \(boot.clusterName) --yes"
         let failure = Failure(
             .permanent,
-            code: "address-missing",
+            code: AgentFailure.lostAddressCode,
             "no link of this machine has its address \(boot.address)",
             hint:
-                "give it that address again, or run kopslite delete instance \(boot.instance) --name \(boot.clusterName); then \(successor)"
+                "if it is a copy of another machine, switch it off; otherwise give it that address again, or \(context.replacement)"
         )
-        return [Symptom(.fault(after: .seconds(10)), of: "address", failure)]
+        // A copy needs the time to find out that it is one.
+        return [Symptom(.fault(after: .seconds(45)), of: Self.address, failure)]
     }
 
     private func bridgeSymptoms() async throws -> [Symptom] {

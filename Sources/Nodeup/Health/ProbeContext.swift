@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Convergence
 import Core
 import FoundationEssentials
 import HTTP
@@ -6,6 +7,7 @@ import KubeAPI
 import NodeAPI
 import NodeBuilders
 import NodeOS
+import NodeTasks
 
 /// The machine as the probes of its health see it.
 struct ProbeContext: Sendable {
@@ -22,9 +24,19 @@ struct ProbeContext: Sendable {
 
     var nodeupApply: String { command("nodeup apply") }
 
+    var replacement: String { advice.replacing(machine, of: inputs.boot.instanceGroup) }
+    private var advice: MachineAdvice { MachineAdvice(for: inputs.boot.clusterName, inputs.config.facts) }
+
     /// How an operator runs a command on this machine.
-    func command(_ command: String) -> String {
-        MachineAdvice(for: inputs.boot.clusterName, inputs.config.facts).running(command, on: machine)
+    func command(_ command: String) -> String { advice.running(command, on: machine) }
+
+    /// What to do about a fault whose cause only the log of a unit can tell.
+    func remedy(after unit: String) async -> String {
+        for task in forHint({ try NodeGraph.tasks(for: inputs) }) ?? []
+        where await forHint({ try await task.restoresFiles(on: node) }) == true {
+            return "to restore \(task.id), run \(nodeupApply); for the log, see journalctl -u \(unit)"
+        }
+        return "see journalctl -u \(unit) on it; unless that shows something to mend, \(replacement)"
     }
 
     /// An object from the API server's cache; `nil` if there is none.
@@ -43,5 +55,21 @@ struct ProbeContext: Sendable {
     func arguments(of process: String) async throws -> [String] {
         let bytes = try await node.read(.init("/proc/\(process)/cmdline"))
         return bytes.split(separator: 0).map { String(decoding: $0, as: UTF8.self) }
+    }
+}
+
+extension ConvergentTask where Reader == any NodeReader {
+    /// Whether it would write a file; the monitor's sandbox shows neither homes nor mounts as they are.
+    fileprivate func restoresFiles(on node: any NodeReader) async throws -> Bool {
+        let kinds = ["file:", "archive:", "package:", "certificate:", "service:"]
+        guard kinds.contains(where: id.name.hasPrefix),
+            ![":/root/", ":/home/"].contains(where: { id.name.contains($0) })
+        else { return false }
+        return try await plan(from: find(on: node)).contains { step in
+            switch step as? ServiceTask.Step {
+            case nil, .define, .dropIn: true
+            default: false
+            }
+        }
     }
 }

@@ -13,13 +13,7 @@ struct RunningUnit: Sendable, Equatable {
     private let values: [String: String]
 
     static func read(_ names: [String], with runner: any CommandRunner) async throws -> [Self] {
-        // In a sandbox that hides the first process, systemctl would take the machine for a chroot.
-        let command = Command(
-            "systemctl",
-            ["show", "--property=\(properties)", "--"] + names,
-            environment: ["SYSTEMD_IGNORE_CHROOT": "1"],
-            timeout: .seconds(30)
-        )
+        let command = Command.systemctl(["show", "--property=\(properties)", "--"] + names)
         let blocks = try await runner.run(command).split(separator: "\n\n")
         guard blocks.count == names.count else {
             throw Failure(.transient, code: "unit-states-missing", "systemctl has not shown every unit")
@@ -43,4 +37,11 @@ struct RunningUnit: Sendable, Equatable {
     var restarts: Int { values["NRestarts"].flatMap { Int($0) } ?? 0 }
     var process: String? { values["MainPID"].flatMap { $0 == "0" ? nil : $0 } }
     var started: Duration { .microseconds(values["ActiveEnterTimestampMonotonic"].flatMap { Int64($0) } ?? 0) }
+}
+
+extension Command {
+    /// In a sandbox that hides the first process, systemctl would take the machine for a chroot.
+    static func systemctl(_ arguments: [String]) -> Command {
+        Command("systemctl", arguments, environment: ["SYSTEMD_IGNORE_CHROOT": "1"], timeout: .seconds(30))
+    }
 }

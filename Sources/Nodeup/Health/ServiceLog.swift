@@ -9,7 +9,9 @@ enum ServiceLog {
         "command failed", "Failed to start ContainerManager", "Failed to run kubelet", "failed to run Kubelet",
         "level=fatal", "unknown flag",
     ]
-    private static let fatalPrefixes = ["Error: ", "panic: ", "containerd: ", "failed to start daemon", "F0", "F1"]
+    private static let fatalPrefixes = ["Error: ", "containerd: ", "failed to start daemon", "F0", "F1"]
+    /// How Go begins a stack.
+    private static let crashPrefixes = ["panic: ", "fatal error: ", "SIGSEGV: ", "SIGBUS: "]
 
     /// The last error of the last process that has ended, or else its last line with systemd's; `nil` if the journal has none.
     static func lastError(of unit: String, with runner: any CommandRunner) async -> String? {
@@ -24,9 +26,12 @@ enum ServiceLog {
         let own = lines[(ends.dropLast().last ?? 0)..<end].filter { line in
             !["\(unit): ", "Starting \(unit)", "Started \(unit)", "Stopped \(unit)"].contains { line.hasPrefix($0) }
         }
+        let crash = own.first { line in crashPrefixes.contains { line.hasPrefix($0) } }
         let fatal = own.last { line in
             fatalWords.contains { line.contains($0) } || fatalPrefixes.contains { line.hasPrefix($0) }
         }
-        return (fatal.map { [$0] } ?? own.suffix(1) + [lines[end]]).map { $0.prefix(600) }.joined(separator: " | ")
+        return ((crash ?? fatal).map { [$0] } ?? own.suffix(1) + [lines[end]]).map { $0.prefix(600) }.joined(
+            separator: " | "
+        )
     }
 }

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Convergence
 import Core
 import NodeBuilders
 
@@ -79,14 +80,37 @@ struct ServiceProbe {
             )
         }
         let error = readsLog ? await ServiceLog.lastError(of: unit.name, with: context.runner) : nil
+        // systemd has given such a unit up, and nodeup starts it again.
+        let isGivenUp = unit.state == "failed" && unit.name != context.required.runtime
+        let start = isGivenUp ? "run \(context.nodeupApply); for its log, " : ""
+        let hint = readsLog && !isGivenUp ? await remedy(for: unit.name, error, in: context) : nil
+        return exit(of: unit.name, over: error, hint: hint ?? "\(start)see journalctl -u \(unit.name)")
+    }
+
+    /// A task's failure, with the words and the remedy of kubelet or the runtime if their exit is the cause.
+    static func explain(_ failure: Failure, of task: TaskID, in context: ProbeContext) async -> Failure {
+        let runtime = context.required.runtime
+        let unit = task == .service(NodeRequirements.kubelet) ? NodeRequirements.kubelet : runtime
+        guard task == .service(unit) && failure.code == "unit-failed" || failure.code == "runtime-down",
+            let error = await ServiceLog.lastError(of: unit, with: context.runner)
+        else { return failure }
+        let cause = exit(of: unit, over: error, hint: await remedy(for: unit, error, in: context))
+        return Failure(failure.kind, code: failure.code, cause.message, hint: cause.hint)
+    }
+
+    private static func remedy(for unit: String, _ error: String?, in context: ProbeContext) async -> String {
+        let error = error ?? ""
+        var damaged = NodePaths.checkpoints.filter { error.contains($0.split(separator: "/").last ?? "") }
+        if damaged.isEmpty, error.contains("restore state from checkpoint") { damaged = NodePaths.managerCheckpoints }
+        guard unit == NodeRequirements.kubelet, !damaged.isEmpty else { return await context.remedy(after: unit) }
+        let removal = context.command("rm -f " + damaged.joined(separator: " "))
+        return "if its pods have CPUs or devices of their own, drain the node; then run \(removal)"
+    }
+
+    private static func exit(of unit: String, over error: String?, hint: String) -> Failure {
         let cause = error.map { ": \($0)" } ?? ""
-        var hint = "to restore its files, run \(context.nodeupApply); for its log, see journalctl -u \(unit.name)"
-        guard unit.name == NodeRequirements.kubelet else {
-            return Failure(.transient, code: "service-exits", "\(unit.name) does not stay up" + cause, hint: hint)
-        }
-        if cause.contains("restore state from checkpoint") {
-            let removal = "rm -f " + NodePaths.managerCheckpoints.joined(separator: " ")
-            hint = "if its pods have CPUs of their own, drain the node; then run \(context.command(removal))"
+        guard unit == NodeRequirements.kubelet else {
+            return Failure(.transient, code: "service-exits", "\(unit) does not stay up" + cause, hint: hint)
         }
         return Failure(.transient, code: TrialCode.kubeletFailure, "kubelet does not stay up" + cause, hint: hint)
     }

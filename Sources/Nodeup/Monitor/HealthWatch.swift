@@ -14,6 +14,8 @@ struct HealthWatch {
     private let node: any NodeWriter
     private let lock: () throws -> RunLock.Snapshot
     private let makeContext: (NodeInputs) throws -> ProbeContext
+    let copies = CopyWatch()
+    private var hasSeenOtherBoot = false
     private var check: HealthCheck?
     /// The start of the run whose inputs the check has.
     private var run: Date?
@@ -44,6 +46,10 @@ struct HealthWatch {
         guard !before.isHeld, try await NodeStage.hasStarted(on: node),
             let status = await StatusReporter.newest(on: node)
         else { return }
+        // The other machine may have replaced this one's report.
+        let seesOtherBoot = check.map { copies.changes(at: $0.context.uptime()) > 0 } ?? false
+        if exchange(&hasSeenOtherBoot, with: seesOtherBoot), !seesOtherBoot { isReportOwed = true }
+        if seesOtherBoot { nextLook = elapsed }
         if elapsed < nextLook, status.started == run, await check?.hasSameServices() == true { return }
         if status.started != run {
             let context = try makeContext(
@@ -51,6 +57,7 @@ struct HealthWatch {
             )
             check = check ?? HealthCheck(context)
             check?.context = context
+            check?.amend = { [copies] in copies.amend($0, at: context.uptime()) }
             run = status.started
         }
         guard let diagnosis = await check?.look(), try lock() == before else { return }

@@ -37,6 +37,7 @@ actor StatusReporter: ConvergeObserver {
     private var latest: AgentFailure?
     /// Why the run before has left a generation alone, which is no error and holds only until this run has decided.
     private var hold: AgentFailure?
+    private var explain: @Sendable (TaskID, Failure) async -> Failure = { $1 }
 
     /// Starts a report without writing anything yet.
     ///
@@ -89,7 +90,10 @@ actor StatusReporter: ConvergeObserver {
         status.settingsGeneration = fallback?.generation
     }
 
-    func note(booted: Date?) { status.booted = booted }
+    func note(booted: Date?, as id: String) { (status.booted, status.bootID) = (booted, id) }
+
+    /// Has the reasons for which tasks wait put into better words.
+    func explainWaits(by explain: @escaping @Sendable (TaskID, Failure) async -> Failure) { self.explain = explain }
 
     func note(_ program: NodeupUpgrade.Program?) {
         status.programDigest = program?.sha256
@@ -173,7 +177,7 @@ actor StatusReporter: ConvergeObserver {
     }
 
     func taskWaiting(_ id: TaskID, because failure: Failure) async {
-        waits[id] = AgentFailure(failure)
+        waits[id] = AgentFailure(await explain(id, failure))
         latest = waits[id]
         showFailure()
         showActivity()

@@ -26,8 +26,7 @@ extension ClusterValidation {
         return (observation.nodes ?? []).filter { !$0.isReady }.compactMap { node in
             let name = node.objectName
             guard let group = observation.machinesByName[name]?.instanceGroup, let delay = delays[group],
-                let text = node.readyCondition?["lastTransitionTime"]?.string,
-                let since = try? Date(text, strategy: .iso8601),
+                let since = node.readinessChanged,
                 observation.taken.timeIntervalSince(since) >= TimeInterval(delay)
             else { return nil }
             let next =

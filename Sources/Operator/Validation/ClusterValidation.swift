@@ -4,6 +4,7 @@ import ClusterAPI
 import ClusterState
 import Etcd
 import EtcdRecords
+import Foundation
 import KubeAPI
 import Machines
 
@@ -52,6 +53,8 @@ struct ClusterValidation {
         problems += healthProblems() + workloadProblems() + versionProblems() + runtimeProblems()
         problems += observation.staleStatuses + observation.unchecked
         problems += observation.addons?.findings(ofRequired: true) ?? []
+        let copies = CopiedMachines(in: self)
+        problems = copies.problems + copies.excusing(problems)
         // Whatever else is wrong says more.
         let unfinished = problems.isEmpty ? unfinishedMachines() + observation.addonChanges.unfinished : []
         var warnings =
@@ -68,7 +71,7 @@ struct ClusterValidation {
         }
         return ValidationReport(
             problems: problems + (isAwaited ? unfinished : []),
-            warnings: warnings + (isAwaited ? [] : unfinished),
+            warnings: copies.excusing(warnings) + (isAwaited ? [] : unfinished),
             nodes: nodes.map(\.row).sorted { $0.name < $1.name },
             backups: observation.backups.map { .init(etcdCluster: $0.etcdCluster, text: $0.text) },
             leftovers: leftovers()
@@ -212,11 +215,14 @@ struct ClusterValidation {
     /// How an operator runs a command on a machine.
     func running(_ command: String, on machine: String) -> String { cluster.advice.running(command, on: machine) }
 
-    /// How to find out what is wrong on a machine.
+    /// What to do about a Node that is not ready; a machine that finds the cause reports it within two minutes.
     private func inspection(of machine: String) -> String {
-        let advice = "; for kubelet's log, run journalctl -u kubelet on it; to see what is stopped or missing, run "
-        return advice + running("nodeup plan", on: machine) + "; what that shows is restored by "
-            + running("nodeup apply", on: machine)
+        let log = "; for kubelet's log, run journalctl -u kubelet on it"
+        guard let since = observation.nodes?.first(where: { $0.objectName == machine })?.readinessChanged,
+            observation.taken.timeIntervalSince(since) > 120, let found = observation.machinesByName[machine]
+        else { return log }
+        return
+            "\(log); unless that shows something to mend, \(cluster.advice.replacing(machine, of: found.instanceGroup))"
     }
 
     /// The Nodes whose machines the cluster does not have, where that is a fault.

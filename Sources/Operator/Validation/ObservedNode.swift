@@ -2,6 +2,7 @@
 import Clouds
 import ClusterState
 import Core
+import Foundation
 import KubeAPI
 import NodeAPI
 
@@ -43,5 +44,12 @@ struct ObservedNode {
             ?? (isUnheard ? "its kubelet has not reported since the machine started" : nil)
             ?? ready?["message"]?.string
             ?? (ready == nil ? "it has not reported any condition" : nil)
+    }
+}
+
+extension JSONValue {
+    /// When a Node has last become ready, or ceased to be.
+    var readinessChanged: Date? {
+        readyCondition?["lastTransitionTime"]?.string.flatMap { try? Date($0, strategy: .iso8601) }
     }
 }

@@ -21,6 +21,8 @@ actor RunningMachine: CommandRunner, HTTPClient {
     nonisolated let node: FakeNode
     nonisolated let inputs: NodeInputs
     private var api = API.up
+    /// What each process that has ended has printed.
+    private var log = "Error: its own words\nusage"
     /// When each unit was last started by hand, and after how many seconds it exits.
     private var starts: [String: (time: Int, lifetime: Int)] = [:]
     /// The units that were started by hand while they waited for a restart, which systemd 257 counts as their first.
@@ -74,13 +76,15 @@ actor RunningMachine: CommandRunner, HTTPClient {
 
     func set(api: API) { self.api = api }
 
+    func set(log: String) { self.log = log }
+
     func result(of command: Command) -> CommandResult {
         var text = ""
         if command.program == "systemctl" {
             text = command.arguments.dropFirst(3).map(properties).joined(separator: "\n\n")
         }
         if command.program == "journalctl", let unit = command.arguments.last?.dropFirst("--unit=".count) {
-            text = "Error: its own words\nusage\n\(unit): Failed with result 'exit-code'.\nthe next process\n"
+            text = "\(log)\n\(unit): Failed with result 'exit-code'.\nthe next process\n"
         }
         return CommandResult(code: command.program == "iptables" ? 1 : 0, output: Array(text.utf8))
     }

@@ -17,6 +17,16 @@ struct MachineVerdictTests {
         #expect(result.output.contains("does not work: [a] b; c") == (verdict == .failed))
     }
 
+    @Test func theOriginalIsNotBlamedForItsCopy() async throws {
+        let bench = try await ValidateTests().healthy()
+        var status = AgentStatus.sample("nodes-1", .failed, failure: AgentFailure(code: "of-the-copy", message: ""))
+        status.health = HealthReport(.passed, warnings: [AgentFailure(code: "two-machines", message: "")])
+        try await bench.report(status)
+        let text = await bench.run("validate cluster demo.example.com").exited(2).text
+        #expect(text.contains("two machines run as \"nodes-1\"; keep the original, which has the address 10.64.0.3"))
+        #expect(!text.contains("of-the-copy") && !text.contains("delete instance"))
+    }
+
     @Test func aMachineThatWaitsForTheCanaryHasNotFailed() async throws {
         let bench = try await ValidateTests().healthy()
         try await bench.report(

@@ -8,7 +8,10 @@ package enum ObservedFields {
     package static let node: FieldMask = [
         "metadata": ["name": .all, "labels": .all],
         "spec": ["unschedulable": .all, "taints": ["key": .all]],
-        "status": ["conditions": condition, "nodeInfo": ["kubeletVersion": .all, "containerRuntimeVersion": .all]],
+        "status": [
+            "conditions": condition,
+            "nodeInfo": ["bootID": .all, "kubeletVersion": .all, "containerRuntimeVersion": .all],
+        ],
     ]
 
     package static let pod: FieldMask = [

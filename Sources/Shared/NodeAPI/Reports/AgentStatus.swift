@@ -65,6 +65,8 @@ public struct AgentStatus: Codable, Sendable, Equatable {
     package var workingGenerations: [Int]?
     /// When the machine has booted, by its own clock; `nil` from protokube and from older releases.
     package var booted: Date?
+    /// The ID of that boot, as a Node shows it; `nil` from protokube and from older releases.
+    package var bootID: String?
     /// The machine's architecture, as nodeup reports it; `nil` means amd64.
     package var architecture: Architecture?
     /// The revisions of the keysets on this machine that have been changed, by name; `nil` if it has none.

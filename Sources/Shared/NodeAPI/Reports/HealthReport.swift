@@ -29,6 +29,8 @@ extension AgentStatus {
 extension AgentFailure {
     package static let controlPlaneRollbackCode = "control-plane-rolled-back"
     package static let etcdRollbackCode = "etcd-rolled-back"
+    package static let lostAddressCode = "address-missing"
+    package static let copyCode = "two-machines"
     package static let blockedChangeCode = "control-plane-change-blocked"
 
     /// Whether a control plane keeps its former settings until an operator corrects the new ones.

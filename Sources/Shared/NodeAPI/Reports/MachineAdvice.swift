@@ -8,6 +8,7 @@ package struct MachineAdvice: Sendable, Equatable {
     private let startsMachines: Bool
     /// Whether `toolbox console` works.
     private let showsConsoles: Bool
+    private let providesMachines, launchesSuccessors: Bool
 
     /// Without the facts, the advice is that for machines on this host.
     package init(for cluster: String, _ facts: CloudFacts?) {
@@ -15,6 +16,8 @@ package struct MachineAdvice: Sendable, Equatable {
         startsMachines = facts?.launching.sharesThisHost ?? true
         entersMachines = facts?.launching.entersMachines ?? true
         showsConsoles = facts?.launching.showsConsoles ?? true
+        providesMachines = facts?.launching.providesMachines ?? true
+        launchesSuccessors = facts?.launching.launchesSuccessors ?? false
     }
 
     /// Where the boot script of a machine says why nodeup has not started.
@@ -27,6 +30,15 @@ package struct MachineAdvice: Sendable, Equatable {
     /// The command that adds a machine to a group, where operators provide them.
     package func enrolling(into group: String) -> String {
         "kopslite toolbox enroll \(cluster) --instance-group \(group) --host ADDRESS"
+    }
+
+    /// How to get another machine in the place of one.
+    package func replacing(_ machine: String, of group: String) -> String {
+        let deletion = "replace the machine: run kopslite delete instance \(machine) --name \(cluster)"
+        if launchesSuccessors { return "\(deletion); its group then launches another" }
+        return providesMachines
+            ? "\(deletion); then run kopslite update cluster \(cluster) --yes"
+            : "\(deletion); then run nodeup reset on it; then run \(enrolling(into: group))"
     }
 
     /// The command that goes back to a generation.
