@@ -263,7 +263,7 @@ extension ClusterObservation.Backups {
         guard let record = try await place.registers.read(.record)?.value else { return nil }
         etcdCluster = place.etcdCluster
         all = try await place.backups.list()
-        health = BackupHealth(of: all, begun: record.begun, now: now)
+        health = BackupHealth(of: BackupOrder(all, in: record), begun: record.begun, now: now)
         // Kubernetes writes to this one from its first second.
         let isEmpty = etcdCluster == EtcdClusterConfig.names[0] && !all.isEmpty && all.allSatisfy(\.isBlank)
         text = isEmpty ? "no backup has the cluster's objects yet" : health.summary.text(now: now)

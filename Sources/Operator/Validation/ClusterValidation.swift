@@ -63,7 +63,7 @@ struct ClusterValidation {
         warnings += changeWarnings() + healthWarnings() + rebootWarnings() + repairWarnings() + observation.unserved
         warnings += observation.blockers.warnings + (hasSharedAddress ? [] : silentAddress())
         warnings += observation.addons?.findings(ofRequired: false) ?? []
-        warnings += stuckChange() + parkingWarnings()
+        warnings += stuckChange() + parkingWarnings() + backupWarnings()
         warnings +=
             workloadWarnings() + RuntimeAge.warnings(ofNodes: observation.nodes ?? [], for: cluster.servedVersion)
         if problems.contains(where: { $0.kind == "Machine" || $0.kind == "Pod" || $0.kind == "API" }) {
@@ -258,6 +258,17 @@ struct ClusterValidation {
                 return message.map {
                     .init(kind: "Etcd", name: etcd.etcdCluster, message: "etcd \(etcd.etcdCluster): \($0)")
                 }
+            }
+        }
+    }
+
+    private func backupWarnings() -> [ValidationReport.Problem] {
+        observation.backups.compactMap { backups in
+            backups.health.warning.map { warning in
+                let message =
+                    "etcd \(backups.etcdCluster): \(warning); check the clocks of the control planes and of this computer."
+                    + " Backups are chosen by their data, so it hides no later one"
+                return ValidationReport.Problem(kind: "Backup", name: backups.etcdCluster, message: message)
             }
         }
     }

@@ -173,9 +173,7 @@ struct RollbackAudit {
 
     private func isExpired(_ name: BackupName, among backups: ClusterObservation.Backups) -> Bool {
         let days = cluster.etcdClusters.first { $0.name == backups.etcdCluster }?.backupRetentionDays
-        return Retention.days(days)
-            .expired(backups.all + [StoredBackup(name: name, record: nil)], now: observation.taken, needed: [])
-            .contains(name)
+        return Retention.days(days).explainsAbsence(of: name, among: backups.all, now: observation.taken)
     }
 
     /// A backup that has failed its trial may be removed at any time.

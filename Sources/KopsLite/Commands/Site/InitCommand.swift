@@ -36,6 +36,10 @@ struct InitCommand: ContextCommand {
     var from: String?
     @Option(help: "With --from: the cluster's keyring or its recovery keyring, of which this machine keeps a copy.")
     var keyring: String?
+    @Option(help: "With a backupStore in --from: the backup; defaults to the newest one that is not damaged.")
+    var backup: String?
+    @Option(help: "With a backupStore in --from: the copy of the specs and keys; defaults to the newest one.")
+    var specs: String?
     @Flag(help: "With --from: go on although changes are undone, or the source has a distrusted key.")
     var acceptDifferences = false
     @OptionGroup var software: SoftwareOptions
@@ -45,6 +49,9 @@ struct InitCommand: ContextCommand {
     func validate() throws {
         if from == nil, keyring != nil || acceptDifferences {
             throw ValidationError("--keyring and --accept-differences require --from")
+        }
+        if backup != nil || specs != nil, from?.contains("://") != true {
+            throw ValidationError("--backup and --specs require a second store in --from")
         }
         if from != nil, try withAddons || !fields.edits().isEmpty {
             throw ValidationError("--from recovers the spec as it was, so change that afterwards")
@@ -91,6 +98,8 @@ struct InitCommand: ContextCommand {
             let command = CommandContext.commandLine(context.arguments)
             name = try await recovery.run(
                 from: InputFile.expanded(from),
+                backup: backup,
+                specs: specs,
                 acceptsDifferences: acceptDifferences,
                 as: command
             )

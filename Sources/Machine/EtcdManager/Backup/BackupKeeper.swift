@@ -77,7 +77,8 @@ public struct BackupKeeper: Sendable {
                 attempts.lastScheduled = $0.taken
             }
         }
-        if policy.isProofDue(try await backups.list(), now: now()) {
+        let listed = try await backups.list()
+        if policy.isProofDue(listed, now: now()) || !prover.misjudged(among: listed).isEmpty {
             await attempt(&pass) { pass in
                 try await attempts.run(.proofs, pausingAtMost: Self.longestProofPause, now: now) {
                     try await prover.proveDue(after: attempts, into: &pass.tried)
@@ -86,9 +87,12 @@ public struct BackupKeeper: Sendable {
         }
         await attempt(&pass) {
             let all = try await order()
-            var expired = policy.retention.expired(all, now: now(), needed: [])
+            let spared = prover.misjudged(among: all.backups)
+            var expired = policy.retention.expired(all, now: now(), needed: spared)
             // Asking costs requests, which most passes can save.
-            if !expired.isEmpty { expired = policy.retention.expired(all, now: now(), needed: try await needed()) }
+            if !expired.isEmpty {
+                expired = policy.retention.expired(all, now: now(), needed: spared.union(try await needed()))
+            }
             for name in expired {
                 try await backups.delete(name)
                 $0.removed.append(name)

@@ -77,7 +77,7 @@ public struct BackupProver: Sendable {
         let backups = backups.filter { isTestable($0, by: release) }
         func count(_ name: BackupName) -> Int { failures[name] ?? 0 }
         func next(_ some: [StoredBackup]) -> BackupName? {
-            some.map(\.name).max { (count($1), $0) < (count($0), $1) }
+            BackupOrder(some).backups.map(\.name).min { count($0) < count($1) }
         }
         let untried = next(backups.filter { $0.proof == nil && !$0.isMisjudged })
         let oldest = backups.compactMap { backup in backup.proof.map { ($0.tried, backup.name) } }
@@ -134,11 +134,25 @@ public struct BackupProver: Sendable {
                 proof.comparedHash = try await bringBack(record)
                 proof.etcdRelease = tools.release
             } catch let damage as BackupDamage {
+                try requireOwnMinor(toCondemn: record, for: damage)
                 proof.damage = damage
             }
         }
         try await backups.write(proof, of: backup.name)
         return proof
+    }
+
+    /// The programs of a newer minor may be at fault themselves, and the way back from them needs the backup.
+    private func requireOwnMinor(toCondemn record: BackupRecord, for damage: BackupDamage) throws {
+        guard ["backup-not-serving", "backup-not-restorable"].contains(damage.code),
+            try EtcdRelease(record.etcdRelease).minor != EtcdRelease(tools.release).minor
+        else { return }
+        throw Failure(
+            .permanent,
+            code: "backup-refused-by-release",
+            "etcd \(tools.release) does not serve backup \(record.name), whose bytes are intact: \(damage.message)",
+            hint: "choose another backup, or declare the minor of etcd \(record.etcdRelease), with which it was taken"
+        )
     }
 
     /// Whether the checksum of keys and values could be compared, too.

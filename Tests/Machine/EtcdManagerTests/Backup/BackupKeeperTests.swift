@@ -78,6 +78,40 @@ import Testing
         retention: Retention(hourly: 4, daily: 2, monthly: 1)
     )
 
+    @Test func misjudgedBackupsAreTestedAtOnceAndKeptUntilThen() async throws {
+        try await BackupScene.run { scene in
+            let days = Days(scene)
+            let keeper = days.keeper(ScriptedEtcd(), Self.policy)
+            var names: [BackupName] = []
+            for _ in 0..<8 {
+                let file = scene.directory.appending("upload")
+                try await LiveNode().write(ScriptedEtcd.snapshot, to: file, attributes: FileAttributes())
+                var record = BackupScene.record(ScriptedEtcd.snapshot, taken: days.now)
+                (record.snapshot.hash, record.snapshot.hashKV) = (1_709_517_475, nil)
+                record = try await scene.backups().upload(file, as: record)
+                let damage = BackupDamage(
+                    "backup-differs",
+                    "the number of records is 4 when restored, but should be 10"
+                )
+                let proof = BackupProof(
+                    tried: days.now,
+                    etcdRelease: "",
+                    record: try record.digest(),
+                    comparedHash: false,
+                    damage: damage
+                )
+                try await scene.backups().write(proof, of: record.name)
+                names.append(record.name)
+                days.time.withLock { $0 += 1 }
+            }
+            for name in names.reversed() {
+                #expect(try await scene.backups().find(name)?.isMisjudged == true)
+                let tried = try await days.pass(keeper).tried
+                #expect(tried.contains { $0.name == name && $0.proofStatus == .proven })
+            }
+        }
+    }
+
     @Test(.tier(.integration)) func aBackupThatIsNamedDuringAPassStays() async throws {
         try await BackupScene.run { scene in
             let days = Days(scene)
