@@ -28,7 +28,7 @@ struct KeptDownloads: Codable, Equatable {
         let needed = Set([kept.present, kept.former, digests(of: offered), digests(of: wayBack)].flatMap(\.values))
         for name in try await node.list(NodeInputs.cache) {
             // Stamps and unfinished downloads go with their files.
-            let digest = String(name.legible.prefix { $0 != "." })
+            let digest = String(name.text?.prefix { $0 != "." } ?? "")
             if digest.isSHA256, !needed.contains(digest) { try await node.remove(NodeInputs.cache.appending(name)) }
         }
         if kept != noted { try await node.write(note: kept, to: path) }

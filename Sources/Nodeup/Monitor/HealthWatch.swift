@@ -57,7 +57,8 @@ struct HealthWatch {
             )
             check = check ?? HealthCheck(context)
             check?.context = context
-            check?.amend = { [copies] in copies.amend($0, at: context.uptime()) }
+            let copies = copies
+            check?.amend = { copies.amend($0, at: context.uptime()) }
             run = status.started
         }
         guard let diagnosis = await check?.look(), try lock() == before else { return }

@@ -150,7 +150,7 @@ public struct BackupProver: Sendable {
         throw Failure(
             .permanent,
             code: "backup-refused-by-release",
-            "etcd \(tools.release) does not serve backup \(record.name), whose bytes are intact: \(damage.message)",
+            "etcd \(tools.release) does not serve backup \(record.name), whose bytes are intact: \(damage.description)",
             hint: "choose another backup, or declare the minor of etcd \(record.etcdRelease), with which it was taken"
         )
     }

@@ -12,12 +12,16 @@ import Testing
 
 /// What counts as damage, and what only means that a test was not possible.
 @Suite struct BackupProverTests {
-    private static func prover(_ scene: BackupScene, _ runner: some CommandRunner) -> BackupProver {
+    private static func prover(
+        _ scene: BackupScene,
+        _ runner: some CommandRunner,
+        tools: EtcdTools = ScriptedEtcd.tools
+    ) -> BackupProver {
         BackupProver(
             backups: scene.backups(),
             node: LiveNode(),
             runner: runner,
-            tools: ScriptedEtcd.tools,
+            tools: tools,
             key: nil,
             directory: scene.directory,
             space: FreeSpace { _ in .max },
@@ -68,6 +72,25 @@ import Testing
                 }
                 #expect(try await LiveNode().list(scene.directory) == [])
             }
+        }
+    }
+
+    /// The way back from that minor needs the backup.
+    @Test func aNewerMinorThatCannotRestoreABackupDoesNotCondemnIt() async throws {
+        try await BackupScene.run { scene in
+            let runner = ScriptedEtcd { $0.arguments.contains("restore") ? CommandResult(code: 1) : nil }
+            let tools = EtcdTools(
+                release: "3.5.30",
+                etcd: "/opt/etcd",
+                etcdctl: "/opt/etcdctl",
+                etcdutl: "/opt/etcdutl"
+            )
+            let backup = try await Self.stored(scene)
+            let failure = await #expect(throws: Failure.self) {
+                try await Self.prover(scene, runner, tools: tools).prove(backup)
+            }
+            #expect(failure?.code == "backup-refused-by-release")
+            #expect(try await scene.backups().find(backup.name)?.proofStatus == .unproven)
         }
     }
 
