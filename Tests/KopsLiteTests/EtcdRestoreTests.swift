@@ -93,6 +93,16 @@ import Testing
         #expect(try await place.registers.read(.command)?.value.restore == later.description)
     }
 
+    @Test("if that backup is the newest, its age is unknown, so it takes a name")
+    func newestInTheFuture() async throws {
+        let (bench, place) = try await Machines.begun()
+        let ahead = try await Machines.upload(place, .scheduled, age: -30 * 86_400, revision: 100)
+        let refused = await bench.run("etcd restore demo.example.com --yes").exited(1).notes
+        #expect(refused.contains("is dated 30d in the future"), "\(refused)")
+        try await bench.obey(try #require(Remedy.commands(in: refused).first) + " --yes")
+        #expect(try await place.registers.read(.command)?.value.restore == ahead.description)
+    }
+
     @Test("a restored backup is the newest until its data has another, and an abandoned line takes a name")
     func abandonedLine() async throws {
         let (bench, place) = try await Machines.begun()

@@ -127,7 +127,7 @@ struct HealthCheck {
                 .transient,
                 code: "check-failed",
                 "nodeup cannot check \(subject)",
-                hint: await context.remedy(after: NodeupService.monitor),
+                hint: await context.remedy(after: NodeupService.monitor, isSeen: false),
                 cause: error
             )
             return [Symptom(.fault(after: .seconds(60)), of: subject, failure)]

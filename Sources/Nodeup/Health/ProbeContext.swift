@@ -30,13 +30,14 @@ struct ProbeContext: Sendable {
     /// How an operator runs a command on this machine.
     func command(_ command: String) -> String { advice.running(command, on: machine) }
 
-    /// What to do about a fault whose cause only the log of a unit can tell.
-    func remedy(after unit: String) async -> String {
+    /// What to do about a fault whose cause only the log of a unit can tell; one that `isSeen` may be past mending.
+    func remedy(after unit: String, isSeen: Bool = true) async -> String {
         for task in forHint({ try NodeGraph.tasks(for: inputs) }) ?? []
         where await forHint({ try await task.restoresFiles(on: node) }) == true {
             return "to restore \(task.id), run \(nodeupApply); for the log, see journalctl -u \(unit)"
         }
-        return "see journalctl -u \(unit) on it; unless that shows something to mend, \(replacement)"
+        return "see journalctl -u \(unit) on it"
+            + (isSeen ? "; unless that shows something to mend, \(replacement)" : "")
     }
 
     /// An object from the API server's cache; `nil` if there is none.

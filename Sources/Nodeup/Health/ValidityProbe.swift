@@ -82,12 +82,8 @@ struct ValidityProbe: Sendable {
     }
 
     private var replacement: String {
-        let cluster = context.inputs.boot.clusterName
-        let successor =
-            context.inputs.config.facts.launching.providesMachines
-            ? "run kopslite update cluster \(cluster) --yes" : "reset the host and enroll it again"
-        return "the machine asks the control plane for a new one through the store; if it is not back in five minutes,"
-            + " replace it: kopslite delete instance \(context.machine) --name \(cluster) --yes; then \(successor)"
+        "the machine asks the control plane for a new one through the store; if it is not back in five minutes,"
+            + " \(context.replacement)"
     }
 
     /// Takes the control plane's answer, or else asks for one and throws.

@@ -75,7 +75,7 @@ struct BackupSelection {
     /// The newest backup that can be restored, if that does not lose more data than an operator may expect.
     ///
     /// - Throws: ``CommandFailure`` with the commands that restore it all the same.
-    func unnamed(_ commands: OperatorCommands, lost: [String]) throws -> StoredBackup {
+    func unnamed(_ commands: OperatorCommands, lost: [String], now: Date) throws -> StoredBackup {
         guard let found = newest else {
             guard let last = backups.first, let objection = objection(to: last) else {
                 throw CommandFailure("there is no backup of this etcd cluster")
@@ -96,6 +96,13 @@ struct BackupSelection {
             throw CommandFailure(
                 "the newest usable backup, \(found.name), is \(age) older than the newest one, \(last.name)\(reason)",
                 remedy: "to accept losing the changes in between: \(commands.restore(found.name, lost: lost))"
+            )
+        }
+        if found.name.taken.timeIntervalSince(now) > interval + Self.slack {
+            throw CommandFailure(
+                "the newest usable backup, \(found.name), is dated \(Age.ago(now.timeIntervalSince(found.name.taken))), so"
+                    + " nothing shows how much etcd has accepted since it was taken",
+                remedy: "to accept losing that: \(commands.restore(found.name, lost: lost))"
             )
         }
         if let written, written.timeIntervalSince(found.name.taken) > interval + Self.slack {

@@ -41,7 +41,8 @@ package struct EtcdRestore {
             members: statuses
         )
         let chosen =
-            try backup.map { try choice.named($0, place.commands) } ?? choice.unnamed(place.commands, lost: lost)
+            try backup.map { try choice.named($0, place.commands) }
+            ?? choice.unnamed(place.commands, lost: lost, now: world.now)
         return RestorePlan(
             chosen: chosen,
             choice: choice,
@@ -65,7 +66,7 @@ package struct EtcdRestore {
         choice.refused = refused
         let lost = try await place.registers.readReplaceable(.command).value?.lost ?? []
         do {
-            let next = try choice.unnamed(place.commands, lost: lost)
+            let next = try choice.unnamed(place.commands, lost: lost, now: world.now)
             return "to restore another one: \(place.commands.restore(next.name, lost: lost))"
         } catch let objection as CommandFailure {
             return objection.description

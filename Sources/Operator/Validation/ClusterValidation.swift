@@ -218,8 +218,11 @@ struct ClusterValidation {
     /// What to do about a Node that is not ready; a machine that finds the cause reports it within two minutes.
     private func inspection(of machine: String) -> String {
         let log = "; for kubelet's log, run journalctl -u kubelet on it"
-        guard let since = observation.nodes?.first(where: { $0.objectName == machine })?.readinessChanged,
-            observation.taken.timeIntervalSince(since) > 120, let found = observation.machinesByName[machine]
+        // Several silent Nodes point to the network, and a control plane holds data.
+        guard nodes.count(where: { !$0.row.isReady }) == 1, let found = observation.machinesByName[machine],
+            !cluster.machines.contains(where: { $0.name == machine && $0.role == .controlPlane }),
+            let since = observation.nodes?.first(where: { $0.objectName == machine })?.readinessChanged,
+            observation.taken.timeIntervalSince(since) > 120
         else { return log }
         return
             "\(log); unless that shows something to mend, \(cluster.advice.replacing(machine, of: found.instanceGroup))"

@@ -92,6 +92,13 @@ import Testing
         #expect(join.isIssued(by: former), "kubelet asks with its former certificate")
     }
 
+    @Test func aWorkerWhoseCertificateIsNotValidIsLeftToTheCheckOfHealth() async throws {
+        var machine = try machine(former)
+        let invalid = try CertificateIssuer(keyset: former).joinCertificate(of: "a", now: Self.now + 30 * 86_400)
+        machine.put(invalid, at: Self.directory.appending("kubelet-client-2026-01-01-00-00-00.pem"))
+        #expect(try await task(isRequested: true).find(on: FakeNode(machine)) == nil)
+    }
+
     @Test func aServingCertificateOfADistrustedAuthorityIsReplaced() async throws {
         let gone = try KeysetGenerator.certificateAuthority(name: "kubernetes-ca", commonName: "ca", now: Self.now)
         for (signer, expected) in [(former, KubeletCertificateTask.Found.current), (gone, .former)] {

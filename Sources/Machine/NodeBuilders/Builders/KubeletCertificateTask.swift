@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import Convergence
 import Core
+import FoundationEssentials
 import NodeProtocols
 import NodeTasks
 import PKI
@@ -51,6 +52,8 @@ struct KubeletCertificateTask: NodeTask {
 
     /// There is nothing to do before kubelet has its first certificate, which the current authority will sign.
     func find(on node: any NodeReader) async throws -> Found? {
+        // Such a worker cannot ask for another, and the check of health gets it one only between runs.
+        if isRequested, try await isLockedOut(on: node) { return nil }
         if try await DamagedCertificateTask().find(on: node) != nil { return isRequested ? .awaited : nil }
         // Another machine may have signed the serving certificate, so any trusted authority will do for that one.
         let isDistrusted = Self.isForeign(try await node.text(at: Self.servingPath) ?? "", to: trusted)
@@ -60,6 +63,12 @@ struct KubeletCertificateTask: NodeTask {
             return try await node.hasKubeletCertificate() ? .awaited : nil
         }
         return isDistrusted || Self.isForeign(pem, to: authority) ? .former : .current
+    }
+
+    private func isLockedOut(on node: any NodeReader) async throws -> Bool {
+        var pem = try await node.text(at: Self.path)
+        if pem == nil { pem = try await node.text(at: JoinCertificateTask.path) }
+        return (try? CertificateInspector.inspect(pem: pem ?? ""))?.isValid(at: Date()) == false
     }
 
     private static func isForeign(_ pem: String, to authorities: String) -> Bool {

@@ -59,6 +59,7 @@ import Testing
             scene.loseEverything()
             let refused = await scene.bench.run("\(Self.recover) --yes").exited(1).notes
             #expect(refused.contains("-000900 (epoch 102") && refused.contains("-000500 (epoch 102"), "\(refused)")
+            #expect(try option(in: refused).hasPrefix("--backup "))
             let output = try await scene.bench.succeed("\(Self.recover) --yes \(option(in: refused))")
             #expect(output.contains("import backup \(BackupName(taken: scene.bench.now - 50, revision: 900))"))
             #expect(try await scene.place.record().epoch > 200)
@@ -88,7 +89,7 @@ import Testing
             // This recovery does not see the second store.
             let second = scene.bench.secondStore
             scene.loseEverything()
-            scene.bench.secondStore = TestStore()
+            scene.bench.secondStore = TestStore(url: second.url)
             try await scene.bench.succeed("\(scene.recover) --yes --accept-differences")
             scene.bench.secondStore = second
             let later = try await publish("kubelet.maxPods=88", in: scene)

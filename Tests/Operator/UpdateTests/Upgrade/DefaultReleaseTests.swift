@@ -91,6 +91,7 @@ import Testing
 
     @Test func dataWithoutAGenerationKeepsItsMinor() async throws {
         let bench = try await silent()
+        _ = try await bench.repository.keyringPlace(of: "demo.example.com").create(now: bench.now)
         let chunk = try ClusterLayout(clusterName: "demo.example.com").backup(
             "20270101T000000Z-000002",
             "0",

@@ -18,12 +18,14 @@ import Testing
         data: ReleaseRange
     ) async throws -> UpgradeScene {
         var scene = try await UpgradeScene("1.30.1", "--etcd-version \(published)")
-        let place = EtcdPlace(UpgradeScene.cluster, "main", in: scene.bench.authenticated)
-        var record = ClusterRecord(clusterName: UpgradeScene.cluster, etcdCluster: "main", id: "0123", founder: "a")
-        record.release = cluster
-        try await place.registers.write(record, to: .record, replacing: nil)
-        let report = MemberReport(machine: "m", address: "a", clientURL: "a", data: .good, releases: data)
-        try await place.registers.write(report, to: .report(of: "a"), replacing: nil)
+        for etcd in ["main", "events"] {
+            let place = EtcdPlace(UpgradeScene.cluster, etcd, in: scene.bench.authenticated)
+            var record = ClusterRecord(clusterName: UpgradeScene.cluster, etcdCluster: etcd, id: "0123", founder: "a")
+            record.release = cluster
+            try await place.registers.write(record, to: .record, replacing: nil)
+            let report = MemberReport(machine: "m", address: "a", clientURL: "a", data: .good, releases: data)
+            try await place.registers.write(report, to: .report(of: "a"), replacing: nil)
+        }
         try await scene.bench.edit("all", "version: \(published)", "version: \(declared)")
         return scene
     }

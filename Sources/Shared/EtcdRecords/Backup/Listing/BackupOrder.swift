@@ -109,6 +109,16 @@ package struct BackupOrder: Sendable {
         }
     }
 
+    /// Those that are dated before an older backup.
+    var backdated: Set<BackupName> {
+        var latest = Date.distantPast
+        let found = backups.reversed().map(\.name).filter { name in
+            latest = max(latest, name.taken)
+            return name.taken < latest
+        }
+        return Set(found)
+    }
+
     /// The time that the newest backups confirm; one that is taken by a clock that has jumped ahead does not move it.
     package func confirmed(_ now: Date) -> Date {
         backups.prefix(Retention.newest).map(\.name.taken).reduce(now, min)

@@ -54,8 +54,11 @@ public struct Retention: Codable, Sendable, Equatable {
         let (all, present) = (order.backups, order.confirmed(now))
         let past = all.filter { $0.name.taken <= present && $0.damage?.isNewer != true }
         var kept = needed.union(order.rivals.map(\.name))
-        // In both orders, so that a backup with a wrong date does not take the place of the one that has it rightly.
-        kept.formUnion(bestOfSpans(past) + bestOfSpans(past.sorted { $0.name > $1.name }))
+        // In each way, so that a backup with a wrong date does not take the place of the one that has it rightly.
+        let backdated = order.backdated
+        for some in [past, past.sorted { $0.name > $1.name }, past.filter { !backdated.contains($0.name) }] {
+            kept.formUnion(bestOfSpans(some))
+        }
         kept.formUnion(all.prefix(Self.newest).map(\.name))
         kept.formUnion(all.map(\.name).filter { $0.taken <= now }.sorted().suffix(1))
         kept.formUnion(all.filter { $0.proofStatus != .failed }.prefix(Self.newest).map(\.name))
