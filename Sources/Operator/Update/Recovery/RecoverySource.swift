@@ -111,7 +111,7 @@ struct RecoverySource {
     func requireOrder(now: Date) throws {
         let present = Int(now.timeIntervalSince1970)
         guard state.time > present + Self.slack,
-            let rival = others.first(where: { $0.time <= present && $0.generation > state.generation })
+            let rival = others.first(where: { $0.time <= present + Self.slack && $0.generation > state.generation })
         else { return }
         let shown = [state.name, rival].map {
             "\($0) (generation \($0.generation), saved \(Age.ago(Double(present - $0.time))))"
