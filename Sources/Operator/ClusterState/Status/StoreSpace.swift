@@ -13,13 +13,16 @@ package struct StoreSpace: Codable, Sendable {
 
     /// `nil` if there is no such directory.
     package static func measure(_ directory: String) throws -> Self? {
-        var found = statvfs()
-        guard statvfs(directory, &found) == 0 else {
-            if errno == ENOENT { return nil }
-            throw StoreError.unavailable(url: directory, reason: String(cString: strerror(errno)))
+        let found: [FileAttributeKey: Any]
+        do {
+            found = try FileManager.default.attributesOfFileSystem(forPath: directory)
+        } catch CocoaError.fileReadNoSuchFile {
+            return nil
         }
-        let unit = Int64(found.f_frsize)
-        return Self(size: Int64(found.f_blocks) * unit, free: Int64(found.f_bavail) * unit)
+        guard let size = found[.systemSize] as? NSNumber, let free = found[.systemFreeSize] as? NSNumber else {
+            throw StoreError.unavailable(url: directory, reason: "its file system does not tell its size")
+        }
+        return Self(size: size.int64Value, free: free.int64Value)
     }
 
     /// `nil` for a bucket, and for a server that does not tell.

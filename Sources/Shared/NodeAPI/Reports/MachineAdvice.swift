@@ -34,7 +34,7 @@ package struct MachineAdvice: Sendable, Equatable {
 
     /// How to get another machine in the place of one.
     package func replacing(_ machine: String, of group: String) -> String {
-        let deletion = "replace the machine: run kopslite delete instance \(machine) --name \(cluster) --yes"
+        let deletion = "replace the machine: run kopslite delete instance \(machine) --name \(cluster)"
         if launchesSuccessors { return "\(deletion); its group then launches another" }
         return providesMachines
             ? "\(deletion); then run kopslite update cluster \(cluster) --yes"
