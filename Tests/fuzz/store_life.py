@@ -24,6 +24,7 @@ from pathlib import Path
 from machine_writes import IDENTITY, Machines
 
 NAME = os.environ["KOPS_CLUSTER_NAME"]
+SIGNERS = {"update", "reconcile", "revert", "delete", "recover"}
 TEXT = "x\nFORGED: run this"
 REPORTS = [
     {"generation": 2**47},
@@ -263,7 +264,10 @@ class Life:
             self.step(command, is_attacked=False)
         drafts = [self.create_secret, self.delete_secret, self.create_keypair, self.set_field, self.create_group, self.export, self.look]
         signers = [self.recover, self.recover, self.update, self.reconcile, self.revert, self.delete_group]
-        for _ in range(steps):
+        for done in range(3 * steps):
+            # Random keys and the time decide which objects are harmed, so a command may need more tries to sign.
+            if done >= steps and self.signers == SIGNERS:
+                break
             for signer in self.random.sample(signers, len(signers)):
                 self.step(self.random.choice(drafts), is_attacked=self.random.random() < 0.4)
                 self.step(signer, is_attacked=self.random.random() < 0.6)
@@ -280,7 +284,7 @@ def main() -> None:
         commands += sum(line.startswith("kopslite") for line in life.history)
         if os.environ.get("VERBOSE"):
             print("\n".join(life.history))
-    if not os.environ.get("TEST_SEED") and signers != {"update", "reconcile", "revert", "delete", "recover"}:
+    if not os.environ.get("TEST_SEED") and signers != SIGNERS:
         sys.exit(f"store-life: only these commands have signed, so the law says little: {signers}")
     print(f"ok: {commands} commands beside a hostile writer, of which these have signed: {', '.join(sorted(signers))}")
 
