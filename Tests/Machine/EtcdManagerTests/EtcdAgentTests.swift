@@ -40,7 +40,7 @@ import Testing
                 let failure = await refusal { try await scene.tick(declared) }
                 #expect(failure?.code == "etcd-version-refused" && failure?.kind == .permanent)
                 #expect(failure?.message.contains(reason) == true, "\(failure?.message ?? "")")
-                #expect(failure?.hint?.contains("restore") == true)
+                #expect(failure?.hint?.contains("--backup") == (reason == "older"), "only going back needs a restore")
             }
             #expect(scene.acts.isEmpty && scene.isRunning == (process != .stopped))
             // Once the declaration is corrected, it continues.

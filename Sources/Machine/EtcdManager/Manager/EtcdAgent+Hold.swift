@@ -62,13 +62,17 @@ extension EtcdAgent {
                 to: .run(release: release, member: place.member, data: report.releases, record: record)
             )
         else { return }
+        let present = (report.releases?.oldest ?? record.release).flatMap(MinorRelease.init)
+        let isOlder = present.flatMap { present in MinorRelease(release).map { $0 < present } } == true
+        // The newest backup may be of the newer minor.
+        let wayBack =
+            "; or, to go back and lose the writes since the upgrade, restore the backup from before it with --backup;"
+            + " to list them: \(record.commands.backups)"
         throw Failure(
             .permanent,
             code: "etcd-version-refused",
             "member \(place.member) of etcd \(record.clusterName)/\(record.etcdCluster) is left as it is: \(reason)",
-            hint:
-                "declare the previous release, or the next minor; to go back, declare the older release (an update"
-                + " needs --allow-downgrade) and restore a backup taken with it: \(record.commands.restore())"
+            hint: "declare the previous release again" + (isOlder ? wayBack : ", or one that may follow it")
         )
     }
 
