@@ -63,7 +63,7 @@ extension EtcdAgent {
             )
         else { return }
         let present = (report.releases?.oldest ?? record.release).flatMap(MinorRelease.init)
-        let isOlder = present.flatMap { present in MinorRelease(release).map { $0 < present } } == true
+        let isOlder = present.flatMap { present in release.flatMap(MinorRelease.init).map { $0 < present } } == true
         // The newest backup may be of the newer minor.
         let wayBack =
             "; or, to go back and lose the writes since the upgrade, restore the backup from before it with --backup;"
