@@ -197,7 +197,7 @@ let sharedTargets: [Target] = [
 let machineTargets: [Target] = [
     library("Machine/NodeProtocols", ["Core", "Processes", system]),
     library("Machine/HostFiles", ["CLinux", "Core", "NodeProtocols", "Processes", crypto, system]),
-    library("Machine/NodeOS", ["CSystemd", "Core", "HostFiles", "NodeProtocols", "Processes", system]),
+    library("Machine/NodeOS", ["CLinux", "CSystemd", "Core", "HostFiles", "NodeProtocols", "Processes", system]),
     library("Machine/Monitoring", ["Core", "NodeProtocols", system]),
     library("Machine/Platform", ["Core", "NodeAPI", "NodeProtocols", "StateStore", system]),
     library("Machine/KnownPlatforms", ["NodeAPI", "NodeProtocols", "Platform", system] + machines),

@@ -8,11 +8,16 @@ import NodeOS
 
 extension NodeInputs {
     /// The API server, accessed with kubelet's certificate.
-    func apiClient(on node: any NodeReader, http: any HTTPClient) async throws -> KubeClient {
+    func apiClient(
+        on node: any NodeReader,
+        http: any HTTPClient,
+        timeouts: Timeouts = KubeClient.timeouts
+    ) async throws -> KubeClient {
         KubeClient(
             endpoint: "https://\(config.network.apiHost):\(config.network.apiPort)",
             identity: try await nodeIdentity(on: node),
-            http: http
+            http: http,
+            timeouts: timeouts
         )
     }
 

@@ -31,6 +31,11 @@ import Testing
         machine.put(table, at: "/proc/net/route")
         machine.put("1280\n", at: "/sys/class/net/eth0/mtu")
         machine.put("\(link)\n", at: "/sys/class/net/eth1/mtu")
+        // The probe is no pod.
+        for (port, mtu) in [(ProbePort.link, 1300)] + (state == "UP" ? [("veth1", 1500)] : []) {
+            machine.put("", at: FilePath("/sys/class/net/cni0/brif/\(port)"))
+            machine.put("\(mtu)\n", at: FilePath("/sys/class/net/\(port)/mtu"))
+        }
         let node = FakeNode(machine)
         let programs = TestPrograms(["ip -json": bridge("100.96.1.1", state: state)])
         var network = PodNetwork(node: node, runner: programs, pods: try #require(IPv4CIDR("100.96.0.0/11")))

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
 import Glibc
+import NodeOS
 import Synchronization
 import TestSupport
 import Testing
@@ -11,13 +12,13 @@ import Testing
     @Test("messages to the kernel have the format of rtnetlink(7)")
     func messages() throws {
         let address = try IPv4Address(parsing: "10.64.0.254")
-        let add = RouteMessage.add(address, interface: 7, seconds: 6).bytes
+        let add = RouteMessage.add(address, interface: 7, seconds: 6).request.bytes
         #expect(add.count == 60)
         #expect(Array(add[0..<8]) == UInt32(60).native + UInt16(20).native + UInt16(0x505).native)
         #expect(Array(add[16..<24]) == [2, 32, 0, 0] + UInt32(7).native)
         #expect(Array(add[24..<40]) == [8, 0, 1, 0, 10, 64, 0, 254, 8, 0, 2, 0, 10, 64, 0, 254])
         #expect(Array(add[40..<52]) == [20, 0, 6, 0, 6, 0, 0, 0, 6, 0, 0, 0])
-        #expect(RouteMessage.remove(address, interface: 7).bytes.count == 40)
+        #expect(RouteMessage.remove(address, interface: 7).request.bytes.count == 40)
     }
 
     @Test("an announcement is an Ethernet frame as in RFC 826")

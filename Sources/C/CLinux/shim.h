@@ -20,4 +20,8 @@ static inline int kopslite_bpf(enum bpf_cmd command, union bpf_attr *attributes)
     return (int)syscall(SYS_bpf, command, attributes, sizeof *attributes);
 }
 
+// <sched.h> declares unshare(2) only for _GNU_SOURCE.
+#include <linux/sched.h>
+static inline int kopslite_unshare_network(void) { return (int)syscall(SYS_unshare, CLONE_NEWNET); }
+
 #endif

@@ -46,6 +46,8 @@ struct Fallback: Codable, Sendable {
     var earlierSymptoms: [String]
     /// The links of a control plane that worked before the change.
     var links: [ControlPlaneProbe.Link]?
+    /// The subjects of the paths on which packets passed before the change; `nil` if the machine could not look.
+    var paths: [String]?
     /// When the protokube had started that worked before the change; `nil` if none did.
     var protokubeStart: Date?
     var rollback: Rollback?
@@ -60,6 +62,12 @@ struct Fallback: Codable, Sendable {
 
     /// Whether the machine is on trial, so that others wait for it.
     var isRunning: Bool { rollback == nil && isConcluded != true }
+
+    /// Whether the change may be to blame for a symptom; for a path, that takes having seen it work.
+    func isNew(_ subject: String) -> Bool {
+        subject.hasPrefix(PathReport.Subject.prefix)
+            ? paths?.contains(subject) == true : !earlierSymptoms.contains(subject)
+    }
 
     static func read(on node: any NodeReader) async throws -> Self? {
         guard let bytes = try await node.record(at: path) else { return nil }

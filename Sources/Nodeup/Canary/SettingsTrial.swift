@@ -48,7 +48,7 @@ struct SettingsTrial {
         or kept: Fallback? = nil
     ) async throws -> Fallback {
         var fallback = kept ?? Fallback(to: sealed, earlierSymptoms: [])
-        fallback.earlierSymptoms = try await symptoms(of: sealed, at: stage)
+        (fallback.earlierSymptoms, fallback.paths) = try await look(at: sealed, stage: stage)
         let tasks = try await TaskLook(at: sealed, before: next, stage: stage, on: node)
         (fallback.earlierFailures, fallback.doubtfulFailures) = (tasks.unsettled, tasks.doubtful)
         fallback.links = try await reachability.links(sealed).filter(\.value).map(\.key)
@@ -57,8 +57,10 @@ struct SettingsTrial {
     }
 
     /// A machine that has just booted has no symptoms yet that could be told from its start.
-    private func symptoms(of sealed: NodeInputs, at stage: NodeStage) async throws -> [String] {
-        guard stage == .serving else { return [Subject.readiness] + (await gate.reachesAPI() ? [] : [Subject.api]) }
+    private func look(at sealed: NodeInputs, stage: NodeStage) async throws -> (symptoms: [String], paths: [String]?) {
+        guard stage == .serving else {
+            return ([Subject.readiness] + (await gate.reachesAPI() ? [] : [Subject.api]), nil)
+        }
         var check = HealthCheck(try context(sealed), scope: .node)
         // One exit just before the change must not excuse all later ones.
         let diagnosis = try await check.settle(on: nil, clock: clock) { diagnosis in
@@ -69,7 +71,7 @@ struct SettingsTrial {
         if subjects.contains(Subject.api) { subjects.append(Subject.readiness) }
         // No state of the Node is a reason to go back to a kubelet that does not run.
         if diagnosis.faults.contains(where: \.concernsSettings) { subjects += Subject.all }
-        return subjects
+        return (subjects, check.paths.working)
     }
 
     /// Tries some inputs; nodeup itself is only upgraded, or confirmed, if they are those of the current generation.
@@ -273,7 +275,7 @@ struct SettingsTrial {
         var attempt = Attempt(result: RunResult(report, of: inputs))
         attempt.outcome.tasks = Self.tasks(in: report, beside: fallback)
         let context = try context(inputs)
-        let isNew = { (subject: String) in !fallback.earlierSymptoms.contains(subject) }
+        let isNew = fallback.isNew
         for unit in ([context.required.runtime, NodeRequirements.kubelet] + NodeupService.agents).filter(isNew) {
             guard var cause = report.rootFailures.first(where: { $0.id.name == "service:\(unit)" })?.failure else {
                 continue
@@ -291,6 +293,7 @@ struct SettingsTrial {
         var check = HealthCheck(context, scope: .node)
         check.ignored = [Subject.readiness, Subject.pressure].filter(fallback.earlierSymptoms.contains)
         if checksConnections {
+            check.paths.change = PathProbe.Change(applied: context.uptime(), formerPaths: fallback.paths)
             check.amend = { symptoms in
                 await reachability.amend(symptoms, of: inputs, since: fallback)
                     + ProtokubeProbe.symptoms(of: inputs, since: fallback, on: node)

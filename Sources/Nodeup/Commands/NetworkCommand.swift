@@ -6,7 +6,7 @@ import NodeBuilders
 import NodeOS
 import SystemPackage
 
-/// `network` keeps up the pod network on a machine whose pods need a tunnel, or whose file repository has no image for it.
+/// `network` keeps up the pod network, and tries whether packets pass in it.
 struct NetworkCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "network",
@@ -14,12 +14,17 @@ struct NetworkCommand: AsyncParsableCommand {
         discussion: "nodeup-network.service runs this. Pods stay connected while it is not running."
     )
 
+    /// The unit's first step, which alone has the privilege for it.
+    @Flag(help: .hidden) var makeNamespace = false
+
     func run() async throws {
+        if makeNamespace { return try await NetworkNamespace.make().store() }
         let node = LiveNode()
+        let namespace = try NetworkNamespace.take()
         while true {
             let inputs = try await SealedInputs.required(on: node, by: "network", for: "there are no pods to connect")
             try await withThrowingTaskGroup { group in
-                group.addTask { await Self.connect(inputs, on: node) }
+                group.addTask { await Self.connect(inputs, on: node, probingFrom: namespace) }
                 if inputs.config.facts.apiAddress == .perMachine {
                     group.addTask { try await Self.copyHosts(on: node) }
                 }
@@ -30,13 +35,16 @@ struct NetworkCommand: AsyncParsableCommand {
         }
     }
 
-    private static func connect(_ inputs: NodeInputs, on node: LiveNode) async {
+    private static func connect(_ inputs: NodeInputs, on node: LiveNode, probingFrom namespace: NetworkNamespace?) async
+    {
         guard inputs.config.network.hasExternalCNI != true else {
             return Console.print("the pod network is the operator's, so only kube-proxy's hosts file is kept up")
         }
         let run = NetworkRun(inputs: inputs, node: node, runner: SubprocessRunner(), clock: ContinuousClock()) {
             Console.print($0)
         }
+        let paths = run.paths
+        async let _ = paths.run(of: inputs, on: node, in: namespace)
         // libcurl would keep using its HTTP/2 connection to an API server that has vanished, so each list has a client.
         await run.run { try await inputs.apiClient(on: node, http: CurlClient()) }
     }

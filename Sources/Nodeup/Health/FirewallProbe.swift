@@ -4,7 +4,7 @@ import NodeAPI
 import NodeBuilders
 import NodeOS
 
-/// Looks for the rules that nobody writes again after a firewall's reload, and for rules that shut pods out.
+/// Looks for the rules that nobody writes again after a firewall's reload.
 struct FirewallProbe {
     /// kube-proxy writes all its rules again when this chain is gone, but a flush leaves it there.
     private static let proxyCanary = "KUBE-PROXY-CANARY"
@@ -13,7 +13,7 @@ struct FirewallProbe {
 
     func symptoms() async throws -> [Symptom] {
         let entry = try await rules("nat", "PREROUTING") ?? ""
-        return try await serviceSymptoms(entry) + hostPortSymptoms(entry) + metadataSymptoms() + blockades()
+        return try await serviceSymptoms(entry) + hostPortSymptoms(entry) + metadataSymptoms()
     }
 
     private static func iptables(_ table: String, _ words: [String]) -> Command {
@@ -59,28 +59,5 @@ struct FirewallProbe {
             try await !context.runner.findsRule(Self.iptables("raw", ["-C"] + rule))
         else { return [] }
         return [loss(of: "keeping pods from the metadata service", Self.iptables("raw", ["-I"] + rule))]
-    }
-
-    /// Only a rule before any that might accept the packets is certain to block them.
-    private func blockades() async throws -> [Symptom] {
-        var chains = [(name: "INPUT", match: "-p tcp -m tcp --dport 10250 ", victim: "the logs of pods")]
-        if context.inputs.config.network.hasExternalCNI != true {
-            chains.append(("FORWARD", "", "the traffic of pods"))
-        }
-        var symptoms: [Symptom] = []
-        for chain in chains {
-            let lines = try await rules("filter", chain.name)?.split(separator: "\n") ?? []
-            guard let rule = lines.first(where: { $0.hasPrefix("-A ") && !$0.contains("-j KUBE-") })?.dropFirst(3),
-                ["DROP", "REJECT"].contains(where: { rule.hasPrefix("\(chain.name) \(chain.match)-j \($0)") })
-            else { continue }
-            let failure = Failure(
-                .permanent,
-                code: "firewall-blocks",
-                "a rule of iptables blocks \(chain.victim)",
-                hint: "run \(context.command("iptables -D \(rule)")); also remove it from the firewall's own files"
-            )
-            symptoms.append(Symptom(.fault(after: .seconds(10)), of: chain.name, failure))
-        }
-        return symptoms
     }
 }

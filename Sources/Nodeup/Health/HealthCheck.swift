@@ -19,6 +19,7 @@ struct HealthCheck {
     var amend: ([Symptom]) async -> [Symptom] = { $0 }
     /// Is told of each look after which a run goes on waiting.
     var onWait: (Diagnosis) async -> Void = { _ in }
+    var paths = PathProbe()
     private var services = ServiceProbe()
     private(set) var lastUnits: [RunningUnit] = []
     /// When each present symptom was first seen, by its subject.
@@ -29,10 +30,13 @@ struct HealthCheck {
         self.scope = scope
     }
 
-    /// Whether the services are as the last look has found them, which is far cheaper to tell than another look.
-    func hasSameServices() async -> Bool {
-        // The look that follows reports an error.
-        do { return try await RunningUnit.read(context.required.units, with: context.runner) == lastUnits } catch {
+    /// Whether the services and the paths are as the last look has found them, which is far cheaper to tell than another look.
+    func isUnchanged() async -> Bool {
+        do {
+            guard try await paths.isUnchanged(in: context) else { return false }
+            return try await RunningUnit.read(context.required.units, with: context.runner) == lastUnits
+        } catch {
+            // The look that follows reports an error.
             return false
         }
     }
@@ -109,13 +113,21 @@ struct HealthCheck {
             found += await probe("the runtime", RuntimeProbe(context: context).symptoms)
             found += await probe("the rules of add-ons", AddonChainProbe(context: context).symptoms)
         }
+        var reachesAPI = false
         if let unit = steady.first(where: { $0.name == NodeRequirements.kubelet }) {
             let kubelet = KubeletProbe(context: context, unit: unit)
             found += await probe("kubelet", kubelet.localSymptoms)
-            if scope != .machine { found += await kubelet.remoteSymptoms(readsNode: scope == .node) }
+            if scope != .machine {
+                found += await kubelet.remoteSymptoms(readsNode: scope == .node)
+                reachesAPI = !found.contains { $0.subject == KubeletProbe.Subject.api }
+            }
         }
         found += await probe("the static pods", StaticPodProbe(context: context).symptoms)
-        return found + (await probe("the firewall", FirewallProbe(context: context).symptoms))
+        found += await probe("the firewall", FirewallProbe(context: context).symptoms)
+        var paths = paths
+        found += await probe("the paths") { try await paths.symptoms(in: context, of: units, reachesAPI: reachesAPI) }
+        self.paths = paths
+        return found
     }
 
     /// What cannot be checked has not passed.

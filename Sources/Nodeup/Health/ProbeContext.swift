@@ -8,9 +8,14 @@ import NodeAPI
 import NodeBuilders
 import NodeOS
 import NodeTasks
+import Peers
+import Turns
 
 /// The machine as the probes of its health see it.
 struct ProbeContext: Sendable {
+    /// The limits for a request to the API server.
+    static let timeouts = Timeouts(connect: .seconds(2), total: .seconds(5), stall: .seconds(5))
+
     let required: NodeRequirements
     let node: any NodeReader
     var runner: any CommandRunner = SubprocessRunner()
@@ -18,6 +23,10 @@ struct ProbeContext: Sendable {
     var now: @Sendable () -> Date = { Date() }
     /// The time on the clock by which systemd says when a unit started.
     var uptime: @Sendable () -> Duration = { .sinceBoot }
+    /// Whether an address takes a new connection on a port.
+    var connects: @Sendable (String, Int) async throws -> Bool = {
+        try await !PortProbe.open(among: [TrialNode.Endpoint(address: $0, port: $1)]).isEmpty
+    }
 
     var inputs: NodeInputs { required.inputs }
     var machine: String { inputs.boot.instance }
@@ -42,14 +51,7 @@ struct ProbeContext: Sendable {
 
     /// An object from the API server's cache; `nil` if there is none.
     func object(at path: String) async throws -> JSONValue? {
-        let network = inputs.config.network
-        let client = KubeClient(
-            endpoint: "https://\(network.apiHost):\(network.apiPort)",
-            identity: try await inputs.nodeIdentity(on: node),
-            http: http,
-            timeouts: Timeouts(connect: .seconds(2), total: .seconds(5), stall: .seconds(5))
-        )
-        return try await client.get(path + "?resourceVersion=0")
+        try await inputs.apiClient(on: node, http: http, timeouts: Self.timeouts).get(path + "?resourceVersion=0")
     }
 
     /// The command line of a process.

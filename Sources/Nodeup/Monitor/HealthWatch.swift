@@ -50,7 +50,7 @@ struct HealthWatch {
         let seesOtherBoot = check.map { copies.changes(at: $0.context.uptime()) > 0 } ?? false
         if exchange(&hasSeenOtherBoot, with: seesOtherBoot), !seesOtherBoot { isReportOwed = true }
         if seesOtherBoot { nextLook = elapsed }
-        if elapsed < nextLook, status.started == run, await check?.hasSameServices() == true { return }
+        if elapsed < nextLook, status.started == run, await check?.isUnchanged() == true { return }
         if status.started != run {
             let context = try makeContext(
                 await SealedInputs.required(on: node, by: "monitor", for: "there is nothing to check")

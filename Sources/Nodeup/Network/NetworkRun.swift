@@ -17,6 +17,7 @@ struct NetworkRun {
     let runner: any CommandRunner
     let clock: any Clock<Duration>
     let say: (String) -> Void
+    let paths = PathService()
 
     static let driftInterval = Duration.seconds(60)
     /// How often it looks whether anything is due.
@@ -50,7 +51,12 @@ struct NetworkRun {
         for await _ in turns {
             if isStale.lower(), let table = watch.table { routes = PodRoutes(table, of: inputs.boot.instance) }
             do {
-                if let routes { last = await attempt(routes, among: pods, after: last, at: elapsed()) }
+                // What a reload has removed is thus back before the probes call it a fault.
+                if paths.takeLoss() { last?.due = .zero }
+                if let routes {
+                    last = await attempt(routes, among: pods, after: last, at: elapsed())
+                    paths.note(routes)
+                }
                 if let failure = last?.failure { throw failure }
                 if let failure = watch.failure { throw failure }
                 if routes != nil, said != "" { say("the routes to the pods of other nodes are up to date") }

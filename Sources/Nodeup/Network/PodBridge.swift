@@ -3,13 +3,12 @@ import Core
 import NodeAPI
 import NodeBuilders
 import NodeOS
+import SystemPackage
 
-/// The bridge of this machine's pods as the CNI plugin has left it, which creates it with the first pod.
+/// The bridge of this machine's pods as the CNI plugin and the probe have left it.
 struct PodBridge {
     /// Its IPv4 addresses, each with the length of its prefix.
     private var addresses: [String] = []
-    /// `nil` while no pod is attached.
-    private(set) var mtuInUse: Int?
     private let runner: any CommandRunner
 
     init(observedBy runner: any CommandRunner) async throws {
@@ -17,11 +16,23 @@ struct PodBridge {
         let text = try await runner.output("ip", "-json", "-4", "address") ?? "[]"
         let links = try JSONValue(parsing: Array(text.utf8)).array ?? []
         guard let link = links.first(where: { $0["ifname"]?.string == CNIConfiguration.bridge }) else { return }
-        if link["operstate"]?.string == "UP", case .int(let mtu)? = link["mtu"] { mtuInUse = mtu }
         for entry in link["addr_info"]?.array ?? [] {
             guard let address = entry["local"]?.string, case .int(let prefix)? = entry["prefixlen"] else { continue }
             addresses.append("\(address)/\(prefix)")
         }
+    }
+
+    /// The MTUs of the pods that are attached.
+    static func podMTUs(on node: any NodeReader) async throws -> Set<Int> {
+        let links = FilePath("/sys/class/net")
+        var found: Set<Int> = []
+        for port in try await node.list(links.appending("\(CNIConfiguration.bridge)/brif"))
+        where port.legible != ProbePort.link {
+            // The pod may just have gone.
+            guard let text = try await node.table(links.appending(port).appending("mtu")).first?.first else { continue }
+            if let mtu = Int(text) { found.insert(mtu) }
+        }
+        return found
     }
 
     /// Gives up a range that the node had before it registered again; the plugin adds no pod while its address remains.

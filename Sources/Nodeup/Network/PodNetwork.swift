@@ -43,7 +43,8 @@ struct PodNetwork {
         }
         let bridge = try await PodBridge(observedBy: runner)
         // A bridge silently drops what is too large for a pod, so new pods get no more than those that are running.
-        let mtu = declaredMTU ?? possible.map { min($0, bridge.mtuInUse ?? $0) }
+        let running = try await PodBridge.podMTUs(on: node)
+        let mtu = declaredMTU ?? possible.map { running.reduce($0, min) }
         try await CNIConfiguration.file(for: own, mtu: mtu).converge(on: node)
         try await bridge.leaveRanges(besides: own, runtime: runtime, on: node)
         try await route(routes.others)

@@ -8,7 +8,7 @@ import NodeOS
 struct PodTunnel {
     static let link = "kopslite-vxlan"
     /// The outer IP, UDP and VXLAN headers, and the inner Ethernet header.
-    private static let overhead = 50
+    static let overhead = 50
     private static let hint = "use an image whose kernel has the module vxlan, and let nothing else use UDP port 8472"
 
     let runner: any CommandRunner

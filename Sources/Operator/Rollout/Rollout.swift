@@ -66,6 +66,7 @@ package final class Rollout {
     private func prepare(_ plan: RolloutPlan) async throws {
         let machines = plan.groups.flatMap(\.machines)
         watch.doomed = Set(plan.doomed)
+        watch.undrained = Set(machines.filter { $0.cost < .drain }.map(\.name))
         try await lease.change { record in
             record.isForced = record.isForced || update.options.isForced
             record.forced = Set(record.forced + machines.filter(\.isForced).map(\.name)).sorted()

@@ -168,7 +168,7 @@ extension RolloutWatch {
                 return "\(agent) on \(machine) has not reported"
             }
             try refuseFailure(in: report)
-            if let fault = report.faults.first { return "\(machine) does not work: \(fault.summary)" }
+            if let fault = fault(in: report) { return "\(machine) does not work: \(fault.summary)" }
             guard report.phase != .converged || report.generation != generation || report.isHeld else { continue }
             if let failure = report.failure { return "\(agent) on \(machine): [\(failure.code)] \(failure.message)" }
             return report.phase == .converged

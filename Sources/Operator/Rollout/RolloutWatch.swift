@@ -28,6 +28,8 @@ final class RolloutWatch {
     let lease: RolloutLease
     /// The machines that will be replaced, so that their failures do not matter.
     var doomed: Set<String> = []
+    /// The machines that are changed without a drain.
+    var undrained: Set<String> = []
     /// The machines whose turn it is, and their successors.
     var busy: Set<String> = []
     /// The machines that have had their turn in this run.
@@ -201,8 +203,13 @@ final class RolloutWatch {
         }
     }
 
+    /// A broken path holds up only drains. If the change has broken it, the machine goes back and reports that.
+    func fault(in report: AgentStatus) -> AgentFailure? {
+        report.faults.first { $0.code != AgentFailure.pathCode || !undrained.contains(report.instance) }
+    }
+
     func refuseFailure(in report: AgentStatus) throws {
-        let fault = updated.contains(report.instance) ? report.faults.first : nil
+        let fault = updated.contains(report.instance) ? fault(in: report) : nil
         guard report.agent == "nodeup", report.phase == .failed || fault != nil,
             report.refusedGeneration == generation
                 || report.failedGeneration ?? report.generation ?? generation == generation

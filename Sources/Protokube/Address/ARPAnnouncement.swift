@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
 import Glibc
+import NodeOS
 
 /// Announces the hardware address for an IP address to all neighbours.
 ///

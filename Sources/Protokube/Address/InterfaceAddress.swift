@@ -52,9 +52,6 @@ extension IPv4Address {
         }
         self = address
     }
-
-    /// The four bytes in network order.
-    var bytes: [UInt8] { withUnsafeBytes(of: number.bigEndian) { Array($0) } }
 }
 
 /// A network interface.

@@ -17,6 +17,8 @@ public struct KubeClient: Sendable {
         case unchanged
     }
 
+    package static let timeouts = Timeouts(connect: .seconds(5), total: .seconds(30), stall: .seconds(15))
+
     private let endpoint: String
     package let address: String?
     private let identity: TLSIdentity
@@ -38,7 +40,7 @@ public struct KubeClient: Sendable {
         address: String? = nil,
         identity: TLSIdentity,
         http: any HTTPClient,
-        timeouts: Timeouts = Timeouts(connect: .seconds(5), total: .seconds(30), stall: .seconds(15))
+        timeouts: Timeouts = KubeClient.timeouts
     ) {
         self.endpoint = endpoint.hasSuffix("/") ? String(endpoint.dropLast()) : endpoint
         self.address = address

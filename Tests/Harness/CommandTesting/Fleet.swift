@@ -45,6 +45,8 @@ actor Fleet: MachineControl {
         var deaths: [String: Int] = [:]
         /// Whether the CLI is killed once it has cordoned a node during a trial.
         var killsAtEarlyDrain = false
+        /// The machines that report a broken path after whatever they do.
+        var cutOff: Set<String> = []
     }
 
     struct Node {
@@ -216,6 +218,12 @@ actor Fleet: MachineControl {
     }
 
     private func health(of name: String) -> HealthReport? {
+        if trials.cutOff.contains(name) {
+            return HealthReport(
+                .failed,
+                reasons: [AgentFailure(code: AgentFailure.pathCode, message: "packets are lost")]
+            )
+        }
         guard trials.ticks > 0, let machine = machines[name] else { return nil }
         if machine.trialLeft > 0 {
             var report = HealthReport(.unknown)

@@ -43,12 +43,23 @@ actor RunningMachine: CommandRunner, HTTPClient {
             for path in [Self.certificate, NodePaths.authority, NodePaths.spareCertificate] {
                 machine.put(pem, at: path)
             }
+            machine.putDirectory("/run/kopslite")
             for name in ["bridge", "host-local", "loopback", "portmap"] {
                 for folder in [plugins, NodePaths.cniBinaries] {
                     machine.files[folder.appending(name)] = machine.files[NodePaths.authority]
                 }
             }
         }
+        try await report(paths: [])
+    }
+
+    /// Has `nodeup network` report some findings from now on, and all other paths as working.
+    nonisolated func report(paths findings: [PathReport.Finding]) async throws {
+        let subjects = [PathReport.Subject.ownPods, PathReport.Subject.services, PathReport.Subject.peer("nodes-2")]
+        let working = subjects.filter { subject in !findings.contains { $0.subject == subject } }
+        let always = Duration.seconds(1_000_000)
+        let report = PathReport(written: always, proven: always, working: working, findings: findings)
+        try await node.write(note: report, to: PathReport.path)
     }
 
     static func pair() throws -> String {
@@ -63,7 +74,8 @@ actor RunningMachine: CommandRunner, HTTPClient {
             runner: self,
             http: self,
             now: { [clock] in Fixture.now + Double(clock.now.offset.components.seconds) },
-            uptime: { [clock] in clock.now.offset }
+            uptime: { [clock] in clock.now.offset },
+            connects: { _, _ in true }
         )
     }
 

@@ -3,6 +3,7 @@ import ClusterAPI
 import Convergence
 import Core
 import FoundationEssentials
+import NodeAPI
 import NodeBuilders
 import NodeOS
 import NodeTasks
@@ -101,6 +102,40 @@ struct SettingsTrialTests {
         let last = await recorder.applied.last
         #expect(last?.flags == machine.inputs.config.flags)
         #expect(last?.certificateAuthorities == new.config.certificateAuthorities)
+    }
+
+    private func loss(_ state: PathReport.Finding.State) -> [PathReport.Finding] {
+        let failure = AgentFailure(code: AgentFailure.pathCode, message: "packets are lost")
+        return [PathReport.Finding(state: state, subject: PathReport.Subject.peer("nodes-2"), failure: failure)]
+    }
+
+    @Test(arguments: [PathReport.Finding.State.fault, .shared])
+    func aChangeThatBreaksAPathGoesBack(state: PathReport.Finding.State) async throws {
+        let result = try await run { try? await machine.report(paths: $0 ? loss(state) : []) }
+        #expect(result.isRolledBack && result.failure?.code == AgentFailure.pathCode)
+        #expect(said?.phase == .failed && result.health == HealthReport(.passed))
+    }
+
+    @Test(arguments: [PathReport.Finding.State.fault, .shared, .pending, .suspected])
+    func aPathThatWasBrokenBeforeHoldsUpNoChange(state: PathReport.Finding.State) async throws {
+        try await machine.report(paths: loss(state))
+        let result = try await run { _ in }
+        #expect(!result.isRolledBack && said?.phase == .passed)
+        #expect((result.health?.verdict == .failed) == (state == .fault))
+    }
+
+    @Test func aPathThatTheFormerAgentsDidNotTryCountsAgainstNoChange() async throws {
+        let trial = trial { _ in try? await machine.report(paths: loss(.fault)) }
+        let result = try await trial.run(new, keeping: Fallback(to: machine.inputs, earlierSymptoms: []))
+        #expect(!result.isRolledBack && said?.phase == .passed && result.health?.verdict == .failed)
+    }
+
+    @Test(.tier(.integration)) func packetsFromBeforeTheChangeProveNothing() async throws {
+        let result = try await run { _ in
+            let report = PathReport(written: .seconds(1_000_000), proven: .seconds(999))
+            try? await machine.node.write(note: report, to: PathReport.path)
+        }
+        #expect(result.health?.reasons.first?.code == "probe-pending" && said?.phase != .passed)
     }
 
     @Test(.tier(.integration)) func theFormerKubeletsLeaseDoesNotCount() async throws {

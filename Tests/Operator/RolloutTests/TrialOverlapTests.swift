@@ -55,6 +55,21 @@ import Testing
         try await expectSafety(of: change, in: world)
     }
 
+    @Test func aMachineThatDoesNotForwardHoldsUpTheNextDrain() async throws {
+        let (world, line) = try await scene(.drain, Fleet.Trials(cutOff: ["nodes-1"]))
+        let result = await world.bench.run(line)
+        #expect(result.code == 1 && result.text.contains("nodes-1 does not work: [path-broken]"))
+        #expect(await world.fleet.log.allSatisfy { !$0.contains("nodes-2") })
+    }
+
+    @Test func aBrokenPathHoldsUpNoChangeWithoutADrain() async throws {
+        var world = try await FleetWorld(workers: 3)
+        try await world.bench.edit("ig nodes", "  role:", "  kubelet: {maxPods: 50}\n  role:")
+        try await world.succeed("update cluster demo.example.com --yes")
+        await world.fleet.pretend(trials: Fleet.Trials(cutOff: ["nodes-1"]))
+        try await world.succeed(Self.roll)
+    }
+
     @Test(arguments: Seeded.seeds(120, sample: 4))
     func noMachineIsDisturbedDuringATrialWhereverTheCommandIsKilled(seed: UInt64) async throws {
         var random = Seeded(seed)

@@ -30,6 +30,10 @@ extension AgentFailure {
     package static let controlPlaneRollbackCode = "control-plane-rolled-back"
     package static let etcdRollbackCode = "etcd-rolled-back"
     package static let lostAddressCode = "address-missing"
+    /// Packets are lost, and this machine is to blame.
+    package static let pathCode = "path-broken"
+    /// Packets are lost between this machine and another, and either may be to blame.
+    package static let pairCode = "path-broken-between"
     package static let copyCode = "two-machines"
     package static let blockedChangeCode = "control-plane-change-blocked"
 
