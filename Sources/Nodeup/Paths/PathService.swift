@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
 import HTTP
-import NodeAPI
+import NodeBuilders
 import NodeOS
 import Synchronization
+import SystemPackage
 
 /// Makes rounds of probes on this machine, among the routes that were last applied.
 final class PathService: Sendable {

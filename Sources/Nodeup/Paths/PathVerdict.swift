@@ -2,6 +2,7 @@
 import Core
 import NodeAPI
 import NodeBuilders
+import NodeOS
 
 /// Puts into words which ways fail, with what the machine can see of the cause.
 struct PathVerdict {

@@ -17,7 +17,8 @@ public struct KubeClient: Sendable {
         case unchanged
     }
 
-    package static let timeouts = Timeouts(connect: .seconds(5), total: .seconds(30), stall: .seconds(15))
+    /// The usual limits for one request.
+    public static let timeouts = Timeouts(connect: .seconds(5), total: .seconds(30), stall: .seconds(15))
 
     private let endpoint: String
     package let address: String?

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
+import NodeAPI
+import NodeBuilders
 import NodeTesting
 import Synchronization
 import TestSupport

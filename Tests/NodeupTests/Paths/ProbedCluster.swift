@@ -7,6 +7,7 @@ import NodeBuilders
 import NodeOS
 import NodeTesting
 import Synchronization
+import SystemPackage
 
 @testable import Nodeup
 
