@@ -8,7 +8,7 @@ package enum NodeGraph {
     private static let builders: [any NodeBuilder] = [
         ProxyBuilder(),
         RuntimeBuilder(), PackagesBuilder(), DiscoveryBuilder(), KernelBuilder(), HostsBuilder(), ImagesBuilder(),
-        KubeletBuilder(), CNIBuilder(),
+        KubeletBuilder(), CNIBuilder(), BootBuilder(),
         MetadataGuardBuilder(), MountsBuilder(),
         APIServerBuilder(), EtcdBuilder(), AdminBuilder(), ProtokubeBuilder(), ControllerManagerBuilder(),
         SchedulerBuilder(), KubeadmBuilder(), SecretsBuilder(), FileAssetsBuilder(), DriftBuilder(),

@@ -147,6 +147,31 @@ private typealias Graph = NodeTaskGraph
         #expect(try NodeGraph.tasks(for: inputs).contains { $0.id == "sysctl:net.core.somaxconn" })
     }
 
+    @Test func aContainerKeepsTheThresholdForMemoryAndTheOperatorsMap() throws {
+        func thresholds(_ stated: JSONValue) throws -> [String: String]? {
+            var inputs = Samples.inputs("1.32.0", .node, isContainer: true)
+            inputs.config.kubeletConfiguration = stated
+            let document = try KubeletConfiguration(NodeContext(inputs)).document
+            return document["evictionHard"]?.object?.compactMapValues(\.string)
+        }
+        let disks = ["imagefs.available": "0%", "nodefs.available": "0%", "nodefs.inodesFree": "0%"]
+        let ours = disks.merging(["memory.available": "100Mi"]) { $1 }
+        #expect(try thresholds([:]) == ours)
+        #expect(try thresholds(["evictionHard": ["pid.available": "1%"]]) == ["pid.available": "1%"])
+        #expect(try thresholds(["evictionHard": [:]]) == [:])
+        #expect(try thresholds(["evictionHard": [:], "mergeDefaultEvictionSettings": true]) == ours)
+        #expect(try thresholds(["memoryManagerPolicy": "Static"]) == disks)
+    }
+
+    @Test(arguments: InstanceRole.allCases, [ContainerRuntime.docker, .containerd])
+    func onlyABootClearsTheLeases(role: InstanceRole, runtime: ContainerRuntime) throws {
+        let files = try NodeGraph.tasks(for: Samples.inputs("1.23.0", role, runtime)).compactMap { $0 as? FileTask }
+        let bytes = try #require(files.first { $0.path == BootBuilder.path }?.declaredBytes)
+        let lines = String(decoding: bytes, as: UTF8.self).split(separator: "\n").filter { !$0.hasPrefix("#") }
+        #expect(lines.last == "r! /var/lib/cni/networks/kopslite/[0-9]*")
+        #expect(lines.count == (role == .controlPlane ? 4 : 1))
+    }
+
     @Test(arguments: ["kubelet", "cni-plugins", "kubectl", "etcd", "protokube"])
     func aMissingAssetIsNamed(name: String) {
         var inputs = Samples.inputs("1.30.0", .controlPlane)

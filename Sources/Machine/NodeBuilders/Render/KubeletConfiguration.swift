@@ -28,9 +28,21 @@ struct KubeletConfiguration: Sendable {
             // Swap and disks belong to the host, so their free space says nothing about this machine.
             document["failSwapOn"] = false
             document["imageGCHighThresholdPercent"] = 100
-            document["evictionHard"] = ["imagefs.available": "0%", "nodefs.available": "0%", "nodefs.inodesFree": "0%"]
+            if let thresholds = Self.thresholdsInContainer(context.config) { document["evictionHard"] = thresholds }
         }
         self.document = document.overlaid(with: context.config.kubeletConfiguration ?? [:])
+    }
+
+    /// kubelet's thresholds of eviction without those for disks; `nil` if the operator's map is to stand alone.
+    ///
+    /// Any map replaces all of kubelet's defaults, unless `mergeDefaultEvictionSettings` asks for them.
+    private static func thresholdsInContainer(_ config: NodeConfig) -> JSONValue? {
+        let stated = config.kubeletConfiguration
+        if stated?["evictionHard"]?.object != nil, stated?["mergeDefaultEvictionSettings"] != true { return .none }
+        var thresholds: JSONValue = ["imagefs.available": "0%", "nodefs.available": "0%", "nodefs.inodesFree": "0%"]
+        // The static memory manager does not start unless reservedMemory adds up with this threshold.
+        if ResourceManagers(config).settings["memoryManagerPolicy"] == nil { thresholds["memory.available"] = "100Mi" }
+        return thresholds
     }
 
     private static func base(_ context: NodeContext) -> JSONValue {

@@ -13,8 +13,6 @@ struct ProtokubeBuilder: NodeBuilder {
             to: NodePaths.binaries.appending("protokube")
         )
         return [
-            Declare.directory(Self.bootDirectory, mode: 0o755),
-            Declare.file(Self.bootDirectory.appending("kopslite.conf"), text: Self.boot),
             program,
             Declare.service(
                 Self.service,
@@ -29,14 +27,6 @@ struct ProtokubeBuilder: NodeBuilder {
             ),
         ]
     }
-
-    private static let bootDirectory: FilePath = "/etc/tmpfiles.d"
-    /// Removes static pods at boot, before kubelet starts (tmpfiles.d(5), `r!`).
-    private static let boot =
-        "# Removed at boot; protokube hands them back to kubelet once their dependencies serve.\n"
-        + ["kube-apiserver", "kube-controller-manager", "kube-scheduler"].map {
-            "r! \(NodePaths.manifests)/\($0).json\n"
-        }.joined()
 
     /// The permissions for moving an address: adding it to an interface, and announcing it to the neighbours with a raw
     /// frame.
