@@ -15,6 +15,13 @@ import Testing
         #expect(printed.hasSuffix("|sh|" + words.joined(separator: "|") + "|"))
     }
 
+    @Test("a command in the foreground keeps its standard input")
+    func input() async throws {
+        let (ssh, login) = (OpenSSH(configuration: nil), SSHLogin(address: "192.0.2.7", user: "admin"))
+        let line = try #require(try await DirectShell(otherwise: ssh).commandLine(["cat"], at: login))
+        #expect(line.first == "ssh" && !line.contains("-n"))
+    }
+
     @Test(
         "a login from the store cannot become an option or a command",
         arguments: ["-oProxyCommand=x", "a b", "$(id)"]

@@ -28,10 +28,10 @@ package struct DirectShell: RemoteShell {
         )
     }
 
-    /// The program and its arguments that do the same without input; `nil` if the other shell is not ssh.
+    /// The program and its arguments that do the same with the caller's streams; `nil` if the other shell is not ssh.
     package func commandLine(_ arguments: [String], at login: SSHLogin) async throws -> [String]? {
         if try await isDirect(login) { return ["env"] + arguments }
-        return (remote as? OpenSSH).map { ["ssh", "-n"] + $0.commandLine(arguments, at: login) }
+        return (remote as? OpenSSH).map { ["ssh"] + $0.commandLine(arguments, at: login) }
     }
 
     /// Through env(1), so that a missing program ends with the status 127, as it does in a shell.

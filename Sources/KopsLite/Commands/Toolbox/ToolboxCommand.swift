@@ -101,7 +101,8 @@ struct ToolboxStart: ContextCommand {
 struct ToolboxExec: ContextCommand {
     static let configuration = CommandConfiguration(
         commandName: "exec",
-        abstract: "Run a command on a machine and exit with its status."
+        abstract: "Run a command on a machine and exit with its status.",
+        discussion: "The command gets this one's standard input. In a loop that reads its own, add < /dev/null."
     )
     @OptionGroup var argument: MachineArgument
     @Argument(parsing: .postTerminator, help: "The command and its arguments, after --.")
@@ -110,13 +111,8 @@ struct ToolboxExec: ContextCommand {
     func run(in context: CommandContext) async throws {
         guard !program.isEmpty else { throw CommandFailure("no command given", remedy: "put it after --") }
         let (cloud, cluster) = try await argument.find(in: context)
-        if context.console.isTerminal,
-            let line = try await (cloud as? any ForegroundExecution)?.commandLine(
-                running: program,
-                in: argument.machine,
-                of: cluster
-            )
-        {
+        let foreground = cloud as? any ForegroundExecution
+        if let line = try await foreground?.commandLine(running: program, in: argument.machine, of: cluster) {
             let status = try await Program.run(line, [:])
             guard status != 0 else { return }
             throw CommandFailure(reasons: [], exitCode: Int32(status))
