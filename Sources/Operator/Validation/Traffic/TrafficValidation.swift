@@ -114,9 +114,11 @@ struct TrafficValidation: Sendable {
     private func startServers(on sample: NodeSample, gaps: inout Gaps) async throws -> [Server] {
         for node in sample.nodes {
             guard let taint = node.foreignTaint else { continue }
-            let reason =
-                "the taint \(taint) keeps pods out; remove it, or declare it in the taints of the instance group"
-            gaps[reason, default: []].append(node.name)
+            // Cilium taints a node while its agent there is not ready.
+            let network =
+                cluster.network.hasExternalCNI == true ? "check the pod network's own pod there, or else " : ""
+            let remedy = "\(network)remove the taint, or declare it in the taints of the instance group"
+            gaps["the taint \(taint) keeps pods out; \(remedy)", default: []].append(node.name)
         }
         let nodes = sample.nodes.filter { $0.foreignTaint == nil }
         let pods = nodes.enumerated().map { ProbePod(role: .serve, index: $0, node: $1) }
@@ -142,8 +144,8 @@ struct TrafficValidation: Sendable {
             ]
             return ProbePod(role: .ask, index: index, node: server.node, variables: variables, arguments: requests)
         }
-        // A pod needs up to half a minute to be sure of a failure.
-        let states = try await namespace.run(pods, image: options.image, within: options.podTimeout + .seconds(30))
+        // A pod needs up to 12 s to find its MTU, and half a minute to be sure of a failure.
+        let states = try await namespace.run(pods, image: options.image, within: options.podTimeout + .seconds(42))
         var all: [ProbeFindings] = []
         for (index, state) in states.enumerated() {
             let (node, asked) = (servers[index].node.name, peers[index].map(\.node.name))

@@ -36,23 +36,48 @@ reaches_api() { [ -n "$(status "$KUBERNETES_SERVICE_HOST" "$KUBERNETES_SERVICE_P
 # pings ADDRESS SIZE: with one packet of that size, including the headers of IP and ICMP.
 pings() { ping -c 1 -W 1 -s $(($2 - 28)) "$1" > /dev/null 2>&1; }
 
+# How many of its own packets this pod has split up.
+split_packets() {
+    { read -r names; read -r counts; } < /proc/net/snmp
+    # shellcheck disable=SC2086 # a word for each name
+    set -- $counts
+    for name in $names; do
+        [ "$name" != FragOKs ] || echo "$1"
+        shift
+    done
+}
+# leaves_whole ADDRESS SIZE: whether or not it arrives.
+leaves_whole() { before=$(split_packets); pings "$@"; [ "$(split_packets)" = "$before" ]; }
+
+# largest LIMIT TEST ADDRESS: prints the largest size below the limit that passes the test.
+largest() {
+    passes=100 fails=$1
+    while [ $((fails - passes)) -gt 1 ]; do
+        size=$(((passes + fails) / 2))
+        if "$2" "$3" $size; then passes=$size; else fails=$size; fi
+    done
+    echo $passes
+}
+
+# route_mtu ADDRESS: Cilium gives the route a smaller MTU than the link, and neither busybox nor /proc shows that.
+route_mtu() {
+    link=$(cat /sys/class/net/eth0/mtu)
+    if leaves_whole "$1" "$link"; then echo "$link"; else largest "$link" leaves_whole "$1"; fi
+}
+
 # full_size INDEX ADDRESS: offloading can carry TCP past a small MTU, so ping is tried too, wherever a small one gets through.
 full_size() {
-    passes=100 fails=$(cat /sys/class/net/eth0/mtu)
-    mtu=$fails
-    if retry 3 pings "$2" $passes; then means=ping; else means=tcp; fi
+    if retry 3 pings "$2" 100; then means=ping; else means=tcp; fi
     if [ $means = ping ] && ! retry 5 pings "$2" "$mtu"; then
-        while [ $((fails - passes)) -gt 1 ]; do
-            size=$(((passes + fails) / 2))
-            if pings "$2" $size; then passes=$size; else fails=$size; fi
-        done
-        echo "mtu/$1 failed $mtu $passes"
+        echo "mtu/$1 failed $mtu $(largest "$mtu" pings "$2")"
     else
         echo "$(report "mtu/$1" retry 5 fetches "$2" large) $mtu $means"
     fi
 }
 
 ask() {
+    # Before any other ping, since the count of split packets is the whole pod's.
+    [ -z "$PEERS" ] || mtu=$(route_mtu "${PEERS%% *}")
     index=0
     for peer in $PEERS; do
         { report "pods/$index" retry $patience fetches "$peer" small && full_size $index "$peer"; } &
