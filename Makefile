@@ -189,6 +189,7 @@ test-scripts: test-build test-servers
 	@Tests/docs/kops-guides .build/debug
 	@Tests/docs/team .build/debug
 	@Tests/docs/first-hour .build/debug
+	@Tests/docs/unasked-help .build/debug
 	@Tests/fuzz/command-lines .build/debug
 	@Tests/fuzz/store-life .build/debug
 	@"$$(Tests/tools/python-environment schema-venv jsonschema==4.26.0 PyYAML==6.0.3)/bin/python" Tests/docs/json-schema .build/debug/kopslite

@@ -29,6 +29,9 @@ struct Nodeup: AsyncParsableCommand {
             try await Trace.$current.withValue(.ofAgent(verbosity)) { try await execute(verbosity.arguments) }
         } catch let exit as ExitCode {
             Self.exit(withError: exit)
+        } catch let help as CleanExit {
+            Console.error(HelpExamples.refusal(showing: examples.prepended(to: fullMessage(for: help))))
+            Self.exit(withError: ExitCode.failure)
         } catch {
             guard exitCode(for: error) != .success else {
                 exit(withError: CleanExit.message(examples.prepended(to: fullMessage(for: error))))

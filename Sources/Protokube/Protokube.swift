@@ -32,6 +32,9 @@ struct Protokube: AsyncParsableCommand {
             } else {
                 try command.run()
             }
+        } catch let help as CleanExit {
+            Console.error(HelpExamples.refusal(showing: examples.prepended(to: fullMessage(for: help))))
+            exit(withError: ExitCode.failure)
         } catch {
             guard exitCode(for: error) == .success else { exit(withError: error) }
             exit(withError: CleanExit.message(examples.prepended(to: fullMessage(for: error))))

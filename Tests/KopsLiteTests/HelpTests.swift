@@ -47,6 +47,26 @@ import Testing
         }
     }
 
+    @Test func helpThatNobodyHasAskedForIsAFailure() async {
+        for line in ["", "toolbox store", "update --"] {
+            let result = await Bench().run(line)
+            #expect(result.code == 1 && result.output.isEmpty, "\(line): \(result.text)")
+            #expect(result.notes.contains("SUBCOMMANDS:") && result.notes.contains("\nerror: nothing was done"))
+        }
+    }
+
+    @Test(arguments: ["", "a.b", "--name a.b -ojson", "--deep --deep-timeout 5m a.b", "--wait=1m --count 2"])
+    func validateNeedsNoNoun(rest: String) throws {
+        let full = try Invocation(words("validate cluster \(rest)"), in: .kopslite)
+        let short = try Invocation(words("validate \(rest)"), in: .kopslite)
+        #expect(short.path == full.path && short.arguments == full.arguments)
+    }
+
+    @Test func validateStillHasItsHelpAndCorrectsItsNoun() async throws {
+        #expect(try await Bench().succeed("validate --help").contains("SUBCOMMANDS:"))
+        #expect(await Bench().run("validate clustr").notes.contains("did you mean cluster?"))
+    }
+
     @Test(arguments: ["1.2.3", "{\n  \"abstract\": \"USAGE: kopslite log\"\n}", "#!/bin/bash\n\nkopslite log"])
     func otherTextsOfTheParserStay(text: String) {
         #expect(HelpWriter(dialect: .kops, program: "kops").completed(text) == text)

@@ -94,6 +94,11 @@ struct Runner: Sendable {
         }
         if Root.exitCode(for: error) == .success {
             let text = HelpWriter(dialect: dialect, program: program).completed(Root.fullMessage(for: error))
+            // Only a command that has nothing to run throws this; help that is asked for comes as another error.
+            if error is CleanExit {
+                context.console.note(HelpExamples.refusal(showing: text))
+                return 1
+            }
             context.console.output(text.withFinalNewline)
             return 0
         }

@@ -39,6 +39,13 @@ struct Invocation {
             path.append(next._commandName)
             command = next
         }
+        // The tables of options know the command by its full name. A plain word after validate is a misspelled command.
+        if path == ["validate"], words.first.map({ $0.text.hasPrefix("-") || $0.text.contains(".") }) ?? true,
+            !words.contains(where: { ["-h", "--help"].contains($0.text) })
+        {
+            path.append("cluster")
+            command = ValidateClusterCommand.self
+        }
         let operands = self.operands(in: words)
         let row = Self.table.command(for: path + operands.map { words[$0].text })
         let title = row?.words.filter { $0 != "*" }.joined(separator: " ") ?? ""

@@ -25,6 +25,13 @@ package struct HelpExamples: Sendable {
         return names.isEmpty ? nil : names
     }
 
+    /// What a program writes to standard error, before it fails, if the parser has only a help that nobody has asked for.
+    ///
+    /// A script that has left out a word must not take that for success.
+    package static func refusal(showing help: String) -> String {
+        "\(help)\n\nerror: nothing was done; add one of the subcommands above"
+    }
+
     /// A help that begins with its command's examples; any other text, such as the version, stays as it is.
     package func prepended(to help: String) -> String {
         guard let names = Self.subject(of: help) else { return help }

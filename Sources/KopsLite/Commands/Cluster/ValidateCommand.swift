@@ -10,7 +10,8 @@ struct ValidateCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "validate",
         abstract: "Validate a cluster.",
-        subcommands: [ValidateClusterCommand.self]
+        subcommands: [ValidateClusterCommand.self],
+        defaultSubcommand: ValidateClusterCommand.self
     )
 }
 
