@@ -9,7 +9,7 @@ import StateStore
 import SystemPackage
 import Turns
 
-/// Checks whether this machine has to follow a new generation.
+/// Checks whether this machine has to follow a new generation, or a change of its resolver.
 ///
 /// nodeup.service does the actual work: it reports, and pauses between failed attempts. This check changes nothing on
 /// the machine and costs one request.
@@ -40,6 +40,8 @@ struct FollowRun: Sendable {
     /// Looks at the run lock.
     let lock: @Sendable () throws -> RunLock.Snapshot
     let now: @Sendable () -> Date
+    /// Waits for a resolv.conf without servers to be filled again.
+    var awaitResolver: @Sendable () async throws -> Void = { try await Task.sleep(for: .seconds(20)) }
 
     /// Checks the store, and restarts nodeup.service if there is a reason.
     ///
@@ -57,26 +59,39 @@ struct FollowRun: Sendable {
         let last = try await Self.lastAttempt(on: node)
         if isRung, lookup.isFollowed || last?.found == lookup.found { return nil }
         var status = await StatusReporter.last(on: node)
-        // No run mends that.
-        if status?.failure?.code == UndoRecord.warningCode { status?.failure = nil }
-        // Another run would only repeat this warning, until the machine's name servers change.
-        if status?.failure?.code == PodResolver.code,
-            try await ResolverProbe(node: node).observe().resolver == inputs.facts.podResolver
-        {
-            status?.failure = nil
-        }
+        // Another run would only repeat these warnings.
+        if [UndoRecord.warningCode, PodResolver.code].contains(status?.failure?.code) { status?.failure = nil }
         let isAnnounced = await status?.failedGeneration == nil ? true : MachineGateSite.isSettled(on: node)
         let isReported = try await node.status(of: StatusPublisher.owed) == nil && isAnnounced
-        guard Self.isDue(lookup, status: status, isReported: isReported, last: last, at: now()),
-            try await !isTrying(lookup, last)
-        else {
-            return nil
+        var reason = lookup.text
+        if !Self.isDue(lookup, status: status, isReported: isReported, last: last, at: now()) {
+            // A run that fails may not get as far as the resolver.
+            guard status?.phase == .converged || Self.hasPaused(after: last, status, at: now()),
+                await hasOtherResolver(than: inputs.facts), try !lock().isHeld
+            else { return nil }
+            reason = "the machine's resolver has changed"
         }
+        guard try await !isTrying(lookup, last) else { return nil }
         try await note(Attempt(found: lookup.found, began: now(), generation: lookup.generation))
         do {
             try await node.changeUnit(Self.service, .restart)
         } catch let failure as Failure where ["unit-failed", "unit-timeout"].contains(failure.code) {}
-        return lookup.text
+        return reason
+    }
+
+    /// Whether a run would give kubelet another resolv.conf.
+    private func hasOtherResolver(than facts: NodeFacts) async -> Bool {
+        let (probe, known) = (ResolverProbe(node: node), (facts.resolverFile, facts.podResolver))
+        do {
+            let found = try await probe.observe()
+            guard found != known, found.resolver?.servers.isEmpty == true else { return found != known }
+            try await awaitResolver()
+            return try await probe.observe() != known
+        } catch {
+            // This service has fewer rights than a run, and its other work must go on.
+            Console.warn(error)
+            return false
+        }
     }
 
     static func lastAttempt(on node: any NodeReader) async throws -> Attempt? { try await node.note(at: memory) }
@@ -159,6 +174,10 @@ struct FollowRun: Sendable {
         guard last.map({ $0.found == lookup.found }) ?? lookup.isFollowed else { return true }
         if status?.failure?.code == DisruptiveChange.code { return false }
         if status?.failure?.code == TrialCode.waiting { return true }
+        return hasPaused(after: last, status, at: now)
+    }
+
+    private static func hasPaused(after last: Attempt?, _ status: AgentStatus?, at now: Date) -> Bool {
         let since = max(last?.began ?? .distantPast, status?.updated ?? .distantPast)
         return now.timeIntervalSince(since) >= TimeInterval(RetryPause.limit.components.seconds)
     }

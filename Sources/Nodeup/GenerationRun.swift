@@ -66,7 +66,7 @@ struct GenerationRun {
         _ run: InputsRun,
         isAttended: Bool
     ) async throws -> (NodeInputs?, InputLoader.Outcome) {
-        let sealed: NodeInputs?
+        var sealed: NodeInputs?
         do {
             sealed = try await SealedInputs.read(from: run.node)
         } catch let damage as Failure where damage.code == SealedInputs.damageCode {
@@ -77,6 +77,9 @@ struct GenerationRun {
             try await SealedInputs(node: run.node).write(loaded.inputs)
             return (nil, loaded)
         }
+        // Pods need the machine's present name servers, also while it has to stay with these inputs.
+        sealed?.facts.resolverFile = loader.facts.resolverFile
+        sealed?.facts.podResolver = loader.facts.podResolver
         return (sealed, try await loader.run(sealed: sealed, clock: run.options.clock))
     }
 

@@ -49,6 +49,7 @@ import Turns
             store = CountingStore(cluster.store)
             try await SealedInputs(node: cluster.fixture.node).write(try await cluster.acquire().inputs)
             await cluster.fixture.node.change { $0.put("[Service]\n", at: "/etc/systemd/system/nodeup.service") }
+            await cluster.fixture.node.change { $0.put("nameserver 10.0.0.1\n", at: "/etc/resolv.conf") }
             try await report(.converged)
         }
 
@@ -71,13 +72,18 @@ import Turns
         func publish() async throws { try await cluster.publish(cluster.fixture.inputs.config) }
 
         /// Whether a check after some seconds restarts nodeup.service.
-        func runs(after age: TimeInterval = 0, isHeld: Bool = false) async throws -> Bool {
+        func runs(
+            after age: TimeInterval = 0,
+            isHeld: Bool = false,
+            meanwhile resolver: String? = nil
+        ) async throws -> Bool {
             let before = await node.effects.count
             let reason = try await FollowRun(
                 node: node,
                 open: { _ in store },
                 lock: { RunLock.Snapshot(isHeld: isHeld, owner: "", began: 0) },
-                now: { Fixture.now.addingTimeInterval(age) }
+                now: { Fixture.now.addingTimeInterval(age) },
+                awaitResolver: { if let resolver { await node.change { $0.put(resolver, at: "/etc/resolv.conf") } } }
             ).run()
             let effects = await node.effects.dropFirst(before)
             #expect(effects.contains("changeUnit nodeup.service restart") == (reason != nil))
@@ -151,6 +157,33 @@ import Turns
         // The next generation may not need an operator.
         try await scene.publish()
         #expect(try await scene.runs(after: 86460))
+    }
+
+    @Test(arguments: [nil, DisruptiveChange.code])
+    func aResolverOnLoopbackThatArrivesLaterIsFollowedOnce(warning: String?) async throws {
+        let scene = try await Scene()
+        try await scene.report(.converged, warning)
+        await scene.node.change { $0.put("nameserver 10.0.0.2\n", at: "/etc/resolv.conf") }
+        #expect(try await !scene.runs(), "kubelet reads that file for each pod")
+        await scene.node.change {
+            $0.put("nameserver 127.0.0.53\n", at: "/etc/resolv.conf")
+            $0.put("nameserver 10.0.0.2\n", at: "/run/systemd/resolve/resolv.conf")
+        }
+        #expect(try await scene.runs())
+        var inputs = try await scene.cluster.acquire().inputs
+        inputs.facts.resolverFile = "/run/systemd/resolve/resolv.conf"
+        try await SealedInputs(node: scene.node).write(inputs)
+        #expect(try await !scene.runs(after: 600))
+    }
+
+    @Test func aResolverFileCountsAsEmptyOnlyIfItStaysSo() async throws {
+        let scene = try await Scene()
+        await scene.node.change { $0.put("", at: "/etc/resolv.conf") }
+        #expect(try await !scene.runs(meanwhile: "nameserver 10.0.0.1\n"))
+        await scene.node.change { $0.put("", at: "/etc/resolv.conf") }
+        #expect(try await scene.runs())
+        try await scene.report(.failed, "disk-full")
+        #expect(try await !scene.runs(after: 60))
     }
 
     @Test func aHeadThatWasForgedIsToldOfOnceInFiveMinutes() async throws {

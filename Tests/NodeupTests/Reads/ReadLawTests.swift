@@ -46,6 +46,16 @@ import Turns
         }.check(getsTurn ? "trial" : "wait for the turn")
     }
 
+    @Test func aMachineThatWaitsForItsTurnStillFollowsItsResolver() async throws {
+        var worker = try await JoiningWorker()
+        try await worker.join()
+        try await worker.publishChange()
+        let world = await FaultyWorld(worker.machine)
+        await world.node.change { $0.put("nameserver 127.0.0.1\nnameserver 10.0.0.2\n", at: "/etc/resolv.conf") }
+        #expect(try await worker.run(in: world, getsTurn: false) == TrialCode.waiting)
+        #expect(try await world.node.text(at: PodResolver.path) == "nameserver 10.0.0.2\n")
+    }
+
     @Test func offlineBoot() async throws {
         var worker = try await JoiningWorker()
         try await worker.join()
