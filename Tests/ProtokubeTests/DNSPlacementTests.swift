@@ -19,7 +19,12 @@ import Testing
             var places: [String]
             /// Where the scheduler puts the next replicas; after those, back where they were.
             var choices: [String] = []
-            var unready: Int?
+            var unready: Set<Int> = []
+            /// The replicas that all nodes name as stale.
+            var stale: Set<Int> = []
+            /// Whether successors become ready.
+            var recovers = true
+            var deletions = 0
             var deployment: JSONValue = [:]
             var evictions = 0
         }
@@ -39,21 +44,32 @@ import Testing
         func send(_ request: HTTPRequest) async throws -> HTTPResponse {
             let path = String(request.url.prefix { $0 != "?" })
             var body: JSONValue = [:]
-            if request.method != "GET" { body = try JSONValue(parsing: request.body) }
+            if !request.body.isEmpty { body = try JSONValue(parsing: request.body) }
+            if request.method == "DELETE" { body = "delete" }
             let sent = body
             let document: JSONValue = box.withLock { Self.answer(path, sent, &$0) }
             return HTTPResponse(status: 200, body: try document.encoded())
         }
 
         private static func answer(_ path: String, _ body: JSONValue, _ state: inout State) -> JSONValue {
-            if path.hasSuffix("/nodes") { return ["items": .array(state.nodes.map { node($0) })] }
+            if path.hasSuffix("/nodes") {
+                let patch = NodeAnnotation.naming(staleDNS: state.stale.map { "\($0)" })
+                return ["items": .array(state.nodes.map { node($0).merged(with: patch) })]
+            }
+            if body == "delete", let index = Int(path.suffix(1)) {
+                state.deletions += 1
+                state.stale.remove(index)
+                state.unready.remove(index)
+            }
             if path.hasSuffix("/pods") {
                 let now = state
-                let pods = now.places.indices.map { pod($0, on: now.places[$0], isReady: now.unready != $0) }
+                let pods = now.places.indices.map { pod($0, on: now.places[$0], isReady: !now.unready.contains($0)) }
                 return ["items": .array(pods)]
             }
             if path.hasSuffix("/eviction"), let index = Int(body["metadata"]?["name"]?.string ?? "") {
                 state.evictions += 1
+                state.stale.remove(index)
+                if !state.recovers { state.unready.insert(index) }
                 if !state.choices.isEmpty {
                     let choice = state.choices.removeFirst()
                     state.places[index] = choice
@@ -129,7 +145,7 @@ import Testing
             Cluster.State(nodes: ["cp"], places: ["cp", "cp"]),
             Cluster.State(nodes: ["cp", "gpu"], places: ["cp", "cp"]),
             Cluster.State(nodes: ["cp1", "cp2", "cp3", "a"], places: ["cp1", "a"]),
-            Cluster.State(nodes: ["cp", "a"], places: ["cp", "a"], unready: 1),
+            Cluster.State(nodes: ["cp", "a"], places: ["cp", "a"], unready: [1]),
         ]
         for state in states {
             let end = try await outcome(state)
@@ -142,8 +158,23 @@ import Testing
         #expect(end.evictions == 4)
     }
 
-    @Test func anOnlyReplicaMovesByARollout() async throws {
-        let end = try await outcome(Cluster.State(nodes: ["cp", "a"], places: ["cp"]))
+    @Test(arguments: [true, false]) func staleReplicasAreReplacedOneAtATime(recovers: Bool) async throws {
+        let end = try await outcome(
+            Cluster.State(nodes: ["a", "b"], places: ["a", "b"], stale: [0, 1], recovers: recovers)
+        )
+        #expect(end.evictions == (recovers ? 2 : 1) && end.deletions == 0)
+    }
+
+    @Test func staleReplicasThatCrashWaitForNothing() async throws {
+        let end = try await outcome(
+            Cluster.State(nodes: ["a", "b"], places: ["a", "b"], unready: [0, 1], stale: [0, 1])
+        )
+        #expect(end.evictions == 0 && end.deletions == 2)
+    }
+
+    @Test(arguments: [true, false]) func anOnlyReplicaMovesByARollout(isStale: Bool) async throws {
+        let state = Cluster.State(nodes: ["cp", "a"], places: [isStale ? "a" : "cp"], stale: isStale ? [0] : [])
+        let end = try await outcome(state)
         let marks = end.deployment["spec"]?["template"]?["metadata"]?["annotations"]?.object
         #expect(end.evictions == 0 && marks?.count == 1)
     }

@@ -31,7 +31,9 @@ struct ResolverProbe {
         return (nil, PodResolver(servers: found, settings: settings.map { $0.joined(separator: " ") }))
     }
 
-    private static func areFit(_ servers: [String]) -> Bool { !servers.isEmpty && servers.allSatisfy(isReachable) }
+    static func areFit(_ servers: some Collection<String>) -> Bool {
+        !servers.isEmpty && servers.allSatisfy(isReachable)
+    }
 
     /// Whether a word is an address, and neither a loopback address nor the unspecified one, which acts as that.
     private static func isReachable(_ server: String) -> Bool {
@@ -41,7 +43,7 @@ struct ResolverProbe {
         return bytes[15] > 1 || bytes.dropLast().contains { $0 != 0 }
     }
 
-    private func servers(in file: FilePath) async throws -> [String] {
+    func servers(in file: FilePath) async throws -> [String] {
         try await node.table(file).filter { $0.count > 1 && $0[0] == "nameserver" }.map { $0[1] }
     }
 

@@ -23,6 +23,8 @@ struct MachineMonitor {
     private var rebootFailures = 0
     private var ports = PortListing()
     private var portFailures = 0
+    private var nameServers: NameServerWatch
+    private var nameServerFailures = 0
 
     init(
         node: any NodeWriter,
@@ -31,6 +33,7 @@ struct MachineMonitor {
     ) {
         (self.node, self.log, self.client) = (node, log, client)
         file = MetricsFile(of: "nodeup", on: node, log: log)
+        nameServers = NameServerWatch(node: node)
     }
 
     /// Looks at the machine once; `elapsed` is a monotonic time.
@@ -64,6 +67,7 @@ struct MachineMonitor {
         }
         await file.write(health.samples(of: inputs, at: now))
         if inputs.config.hasNodeBalancer == true { await listPorts(inputs, elapsed: elapsed) }
+        await followNameServers(inputs, elapsed: elapsed)
         // Nothing is known yet that would be better than what the Node says.
         guard health.lastRun != nil || health.problem != nil else { return }
         var writer = writer ?? ConditionWriter(of: inputs.boot.instance)
@@ -87,6 +91,18 @@ struct MachineMonitor {
         } catch {
             portFailures += 1
             if portFailures == 5 { log("the Node's list of ports is not renewed: \(error)") }
+        }
+    }
+
+    private mutating func followNameServers(_ inputs: NodeInputs, elapsed: Duration) async {
+        do {
+            try await nameServers.pass(of: inputs, elapsed: elapsed) { [client] in try await client(inputs) }
+            nameServerFailures = 0
+        } catch {
+            nameServerFailures += 1
+            if nameServerFailures == 5 {
+                log("the cluster's DNS does not follow this machine's name servers: \(error)")
+            }
         }
     }
 

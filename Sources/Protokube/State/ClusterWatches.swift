@@ -23,7 +23,7 @@ struct ClusterWatches: Sendable {
         members: Dictionary(
             uniqueKeysWithValues: ([NodeMarking.annotation, InstancesStep.idAnnotation, NodeAnnotation.reboot]
                 + [DrainRecord.annotation, ListeningPorts.annotation, TurnCall.annotation, NodeAnnotation.renewalKey]
-                + TrialNode.annotations)
+                + [NodeAnnotation.staleDNS] + TrialNode.annotations)
                 .map { ($0, .all) }
         )
     )

@@ -5,6 +5,8 @@ import FoundationEssentials
 import KubeAPI
 
 /// Moves the replicas of the cluster's DNS off the control plane and apart, one at a time and while all are ready.
+///
+/// It replaces those with outdated name servers in the same way.
 struct DNSPlacementStep: Step {
     private let client: @Sendable () async throws -> KubeClient
     /// The pods of the cluster's DNS, and all nodes.
@@ -53,9 +55,15 @@ struct DNSPlacementStep: Step {
             try await client.merge(Self.patch(recording: "0"), into: path)
             return
         }
-        guard placement.isSettled, !placement.isGivenUp, let pod = placement.misplaced else { return }
+        // It serves nobody, and the disruption budget would refuse if all replicas crash.
+        if let pod = placement.stale.first(where: { !$0.isReady }) {
+            try await client.delete("/api/v1/namespaces/kube-system/pods/\(pod.objectName)")
+            return
+        }
+        let misplaced = placement.isGivenUp ? .none : placement.misplaced
+        guard placement.isSettled, let pod = placement.stale.first ?? misplaced else { return }
         guard !nodes.contains(where: isStarting) else { return }
-        var patch = Self.patch(recording: placement.recordAfterMove)
+        var patch: JSONValue = placement.stale.isEmpty ? Self.patch(recording: placement.recordAfterMove) : [:]
         if placement.replicas == 1 {
             // Unlike an eviction, a rollout starts the successor first.
             let marks = JSONValue.object(["kopslite.io/succeeds": .string(pod.objectName)])

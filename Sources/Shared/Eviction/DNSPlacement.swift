@@ -18,6 +18,8 @@ package struct DNSPlacement {
     private let controlPlanes: Set<String>
     /// The nodes that would take a replica now.
     private let hosts: Set<String>
+    /// The replicas that their own nodes want replaced, because those have other name servers now.
+    package let stale: [JSONValue]
 
     /// Makes a placement from the Deployment, any pods that include its own, and all nodes.
     package init(deployment: JSONValue, pods: [JSONValue], nodes: [JSONValue]) {
@@ -28,6 +30,11 @@ package struct DNSPlacement {
             node.isReady && node["spec"]?["unschedulable"] != .bool(true) && Self.repellingTaints(of: node).isEmpty
         }
         hosts = Set(usable.map(\.objectName))
+        let asking = nodes.filter { $0.annotation(NodeAnnotation.staleDNS) != nil }
+        stale = self.pods.filter { pod in
+            let names = asking.first { $0.objectName == pod.podNode }?.annotation(NodeAnnotation.staleDNS) ?? ""
+            return names.split(separator: ",").contains { $0 == pod.objectName }
+        }
     }
 
     /// Whether a pod belongs to the cluster's DNS.

@@ -11,6 +11,13 @@ package enum NodeAnnotation {
     package static let reboot = "kopslite.io/reboot"
     /// Has the public half of the key with which a worker asks for a certificate after its own have ended.
     package static let renewalKey = "kopslite.io/renewal-key"
+    /// Lists a node's replicas of DNS whose successors would get better name servers, for protokube to replace.
+    package static let staleDNS = "kopslite.io/stale-dns"
+
+    /// The patch that sets ``staleDNS``, or removes it.
+    package static func naming(staleDNS pods: [String]) -> JSONValue {
+        ["metadata": ["annotations": .object([staleDNS: pods.isEmpty ? .null : .string(pods.joined(separator: ","))])]]
+    }
 
     /// The patch that sets ``reboot``, or removes it.
     package static func ordering(rebootOf boot: String?) -> JSONValue {
