@@ -8,7 +8,7 @@ struct KopsInstance: Encodable {
     private let nodeName: String?
     private let roles: [String]
 
-    init(_ machine: CloudInventory.Machine, status: String, hasNode: Bool, in cluster: ResolvedCluster) {
+    init(_ machine: CloudInventory.Machine, status: String, state: String, hasNode: Bool, in cluster: ResolvedCluster) {
         id = machine.name
         nodeName = hasNode ? machine.name : nil
         self.status = ["Starting": "UpToDate", "Extra": "NeedsUpdate"][status] ?? status
@@ -19,7 +19,7 @@ struct KopsInstance: Encodable {
         machineType =
             machine.machineType ?? cluster.groups.first { $0.metadata.name == machine.instanceGroup }?.spec.machineType
             ?? ""
-        state = machine.state == "running" ? "" : machine.state
+        self.state = state == "running" ? "" : state
     }
 
     static func table(of instances: [Self]) -> Table {

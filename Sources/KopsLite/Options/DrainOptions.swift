@@ -67,6 +67,7 @@ struct DrainOptions: ParsableArguments {
             world: context.world,
             wait: patience,
             count: Int(validateCount),
+            judgesPaths: false,
             note: context.console.note
         )
         guard !report.isValid else { return }

@@ -3,6 +3,7 @@ import ArgumentParser
 import Clouds
 import ClusterAPI
 import ClusterState
+import Machines
 import Rollout
 
 struct GetInstances: ContextCommand {
@@ -36,7 +37,7 @@ struct GetInstances: ContextCommand {
                 .machines
             let instances = rows.compactMap { row in
                 machines.first { $0.name == row.id }.map {
-                    KopsInstance($0, status: row.status, hasNode: row.generation != nil, in: cluster)
+                    KopsInstance($0, status: row.status, state: row.state, hasNode: row.generation != nil, in: cluster)
                 }
             }
             guard output == .table else { return try printer.value(instances, format: output) }
@@ -64,14 +65,27 @@ struct GetInstances: ContextCommand {
         if update.cluster.isParked { context.console.note(update.cluster.parkingNote) }
         let plan = try await update.plan()
         let extra = plan.groups.flatMap(\.extra)
-        return (plan.groups.flatMap(\.machines) + extra).sorted { $0.name < $1.name }.map { machine in
+        let machines = plan.groups.flatMap(\.machines) + extra
+        let board = try await StatusBoard.read(of: name, in: repository.store)
+        var nodes = NodeTroubles(of: update.cluster, in: repository, context)
+        let hasAPI = plan.unseenNodes == nil && board.reports.contains { $0.agent == "protokube" }
+        let troubles = hasAPI && !machines.isEmpty ? try await nodes.current() : [:]
+        if let reason = plan.unseenNodes, !machines.isEmpty { context.console.note("warning: \(reason)") }
+        // The cloud calls a machine running although nothing reaches it.
+        func state(of machine: String) -> String {
+            if let trouble = troubles[machine], trouble.state == "unreachable" { return trouble.state }
+            if board.report(of: "protokube", on: machine)?.isStale(at: context.world.now) == true { return "silent" }
+            if board.report(of: "nodeup", on: machine)?.faults.isEmpty == false { return "unhealthy" }
+            return troubles[machine]?.state ?? "running"
+        }
+        return machines.sorted { $0.name < $1.name }.map { machine in
             let progress = machine.isStarting ? "Starting" : machine.needsUpdate ? "NeedsUpdate" : "UpToDate"
             let status = machine.isDetached ? "Detached" : progress
             return Row(
                 id: machine.name,
                 status: extra.contains(machine) ? "Extra" : status,
                 roles: machine.role.rawValue,
-                state: machine.state,
+                state: machine.state == "running" ? state(of: machine.name) : machine.state,
                 internalIP: machine.address,
                 instanceGroup: machine.group,
                 generation: machine.generation,

@@ -31,7 +31,7 @@ struct WatchView: Equatable {
     }
 
     static let columns = ["NAME", "ROLE", "PHASE", "TASKS", "AGE", "LAST ERROR"]
-    let rows: [Row]
+    private(set) var rows: [Row]
 
     /// Combines the machines' reports with the number of the current generation, or 0 if there is none, and with the machines
     /// that the cloud has; `nil` or none if it does not know them.
@@ -70,6 +70,15 @@ struct WatchView: Equatable {
                 return row
             })
             .sorted { $0.name < $1.name }
+    }
+
+    /// The report of a machine that is cut off stays as it was.
+    mutating func doubt(_ troubles: [String: NodeTrouble]) {
+        for index in rows.indices where rows[index].isConverged {
+            guard let trouble = troubles[rows[index].name] else { continue }
+            (rows[index].phase, rows[index].lastError) = (trouble.state, trouble.reason)
+            rows[index].isConverged = false
+        }
     }
 
     private var declared: [Row] { rows.filter(\.isDeclared) }

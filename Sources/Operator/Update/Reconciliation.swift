@@ -81,6 +81,7 @@ package struct Reconciliation {
             in: repository,
             world: world,
             wait: options.validationTimeout,
+            judgesPaths: false,
             note: progress
         )
         guard report.isValid else {

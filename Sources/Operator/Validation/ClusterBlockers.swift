@@ -7,11 +7,6 @@ import KubeAPI
 ///
 /// Rules and selectors are not interpreted: the API server is asked, by dry runs of writes that every cluster needs.
 struct ClusterBlockers {
-    struct Findings: Sendable {
-        var problems: [ValidationReport.Problem] = []
-        var warnings: [ValidationReport.Problem] = []
-    }
-
     private struct Webhook {
         let kind: String
         let configuration: String

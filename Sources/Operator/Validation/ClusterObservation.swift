@@ -41,7 +41,11 @@ struct ClusterObservation: Sendable {
     /// What the API still shows as it was before a reboot or a restore.
     var staleStatuses: [ValidationReport.Problem] = []
     /// What keeps the cluster from working, whoever has installed it.
-    var blockers = ClusterBlockers.Findings()
+    var blockers = Findings()
+    /// The kubelets that the API server does not reach, and the sandboxes that keep failing.
+    var paths: [Findings] = []
+    /// Whether a broken path counts against the cluster.
+    private(set) var judgesPaths = true
     /// The address of kubeconfigs, if it does not answer although another one does.
     var silentAddress: (address: String, reason: String)?
     /// How long the Lease of each node lasts, in seconds.
@@ -84,12 +88,14 @@ struct ClusterObservation: Sendable {
     static func take(
         of cluster: ResolvedCluster,
         repository: ClusterRepository,
-        world: any World
+        world: any World,
+        judgesPaths: Bool = true
     ) async throws -> ClusterObservation {
         var result = ClusterObservation(taken: world.now)
         var unchecked = UncheckedParts(of: cluster.name)
         result.kopsWorkers = cluster.takeover?.workers ?? []
         let current = try await result.readStore(of: cluster, in: repository, &unchecked)
+        if !judgesPaths { result.excusePaths() }
         do {
             let cloud = try world.cloud(named: cluster.cluster.spec.cloudProvider, for: repository)
             result.machines = try await cloud.inventory(of: cluster.name).machines
@@ -134,6 +140,21 @@ struct ClusterObservation: Sendable {
         }
         result.unchecked = unchecked.problems
         return result
+    }
+
+    /// Turns the paths that machines have found broken into warnings.
+    private mutating func excusePaths() {
+        judgesPaths = false
+        board.reports = board.reports.map { report in
+            let paths = report.faults.filter { $0.code.hasPrefix(Self.pathCode) }
+            guard !paths.isEmpty, var health = report.health else { return report }
+            health.reasons.removeAll { paths.contains($0) }
+            health.warnings += paths
+            if health.reasons.isEmpty { health.verdict = .passed }
+            var report = report
+            report.health = health
+            return report
+        }
     }
 
     /// Returns the current generation; `nil` if there is none, or it cannot be read.
@@ -193,6 +214,8 @@ struct ClusterObservation: Sendable {
             guard case .int(let seconds)? = lease.member(at: "spec.leaseDurationSeconds") else { continue }
             leaseDurations[lease.objectName] = seconds
         }
+        let reach = KubeletReach(cluster: cluster, observation: self, api: api, clock: world.clock)
+        async let kubelets = reach.observation.judgesPaths ? reach.findings() : Findings()
         var builtIn: Set<SystemWorkloads.Name> = []
         do { builtIn = try await SystemWorkloads.builtIn(of: current) } catch {
             try noteUnread("the built-in add-ons", error, &unchecked)
@@ -226,6 +249,11 @@ struct ClusterObservation: Sendable {
         if nodes != nil {
             staleStatuses = try await unchecked.checking("the endpoints of Services", stale.problems) ?? []
         }
+        if judgesPaths {
+            let sandboxes = FailingSandboxes(observation: self, api: api)
+            if let found = try await unchecked.checking("the sandboxes of pods", sandboxes.findings) { paths = [found] }
+        }
+        paths.append(try await kubelets)
         guard let current else { return }
         do { addonChanges = try await AddonChanges(of: current, in: api, cluster: cluster) } catch {
             try unchecked.note("the changes of add-ons", error)
@@ -240,7 +268,9 @@ struct ClusterObservation: Sendable {
         if storeFaults.isEmpty { storeFaults.append(Self.line(of: error)) }
     }
 
-    private static let leases = "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases"
+    /// How the codes of nodeup's probes begin.
+    static let pathCode = "path-"
+    static let leases = "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases"
 
     private static func renewals(in leases: [JSONValue]) -> [String: Date] {
         leases.reduce(into: [:]) { renewals, lease in

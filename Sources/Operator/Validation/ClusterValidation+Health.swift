@@ -36,7 +36,9 @@ extension ClusterValidation {
         }
         // A machine may reach the API server, but not the store.
         let report = observation.board.report(of: "nodeup", on: name)
-        if let message = node.trueCondition(NodeConditionType.unhealthy)?["message"]?.string, report?.faults == [] {
+        if let message = node.trueCondition(NodeConditionType.unhealthy)?["message"]?.string, report?.faults == [],
+            observation.judgesPaths || !message.contains("[\(ClusterObservation.pathCode)")
+        {
             problems.append(problem(of: name, message))
         }
         return problems

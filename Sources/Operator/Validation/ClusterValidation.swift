@@ -51,7 +51,7 @@ struct ClusterValidation {
             apiProblems() + groupProblems() + machineProblems() + nodeProblems() + strangeNodes() + agentProblems()
             + generationProblems() + podProblems() + etcdProblems() + backupProblems() + lost
         problems += healthProblems() + workloadProblems() + versionProblems() + runtimeProblems()
-        problems += observation.staleStatuses + observation.unchecked
+        problems += observation.paths.flatMap(\.problems) + observation.staleStatuses + observation.unchecked
         problems += observation.addons?.findings(ofRequired: true) ?? []
         let copies = CopiedMachines(in: self)
         problems = copies.problems + copies.excusing(problems)
@@ -63,6 +63,7 @@ struct ClusterValidation {
         warnings += changeWarnings() + healthWarnings() + rebootWarnings() + repairWarnings() + observation.unserved
         warnings += observation.blockers.warnings + (hasSharedAddress ? [] : silentAddress())
         warnings += observation.addons?.findings(ofRequired: false) ?? []
+        warnings += observation.paths.flatMap(\.warnings) + cordonWarnings()
         warnings += stuckChange() + parkingWarnings() + backupWarnings()
         warnings +=
             workloadWarnings() + RuntimeAge.warnings(ofNodes: observation.nodes ?? [], for: cluster.servedVersion)
@@ -82,6 +83,15 @@ struct ClusterValidation {
         cluster.parkedGroups.filter { machines(of: $0).isEmpty }.map { group in
             let message = "is parked, so etcd tolerates fewer failures; to wake it, set its minSize and maxSize to 1"
             return ValidationReport.Problem(kind: "InstanceGroup", name: group, message: message)
+        }
+    }
+
+    /// A rolling update and a reboot have warnings of their own.
+    private func cordonWarnings() -> [ValidationReport.Problem] {
+        (observation.nodes ?? []).filter { $0.isCordoned && !$0.isCordonedByUs }.map(\.objectName).sorted().map {
+            node in
+            let message = "is cordoned, so it gets no new pods; to end that, run kubectl uncordon \(node)"
+            return ValidationReport.Problem(kind: "Node", name: node, message: message)
         }
     }
 

@@ -48,6 +48,11 @@ struct ObservedNode {
 }
 
 extension JSONValue {
+    /// Whether a Node is cordoned for a rolling update or an unattended reboot.
+    var isCordonedByUs: Bool {
+        isCordoned && (annotation(NodeAnnotation.updateCordon) != nil || RebootCordon(of: self) != nil)
+    }
+
     /// When a Node has last become ready, or ceased to be.
     var readinessChanged: Date? {
         readyCondition?["lastTransitionTime"]?.string.flatMap { try? Date($0, strategy: .iso8601) }

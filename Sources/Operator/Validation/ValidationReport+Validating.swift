@@ -11,6 +11,9 @@ extension ValidationReport {
     /// help, or the time is up, which counts only once machines no longer take turns; `note` is told what is being waited for. `checksWholeStore` downloads and verifies
     /// all generations and backups. The cluster has to be valid `count` times in a row, `interval` apart, and up to
     /// `maxUnreadyNodes` workers that are not ready are only a warning.
+    ///
+    /// The wait at the end of a change passes `judgesPaths: false`, since a path may have been broken before it. A change
+    /// that breaks one goes back, which counts in any case.
     package static func validating(
         _ cluster: ResolvedCluster,
         in repository: ClusterRepository,
@@ -20,6 +23,7 @@ extension ValidationReport {
         interval: Duration = .seconds(5),
         maxUnreadyNodes: Int = 0,
         checksWholeStore: Bool = false,
+        judgesPaths: Bool = true,
         note: (String) -> Void = { _ in }
     ) async throws -> ValidationReport {
         let elapsed = world.stopwatch()
@@ -29,7 +33,12 @@ extension ValidationReport {
         let limit = wait ?? .zero
         var (progress, successes) = (WaitProgress(), 0)
         while true {
-            let observation = try await ClusterObservation.take(of: cluster, repository: repository, world: world)
+            let observation = try await ClusterObservation.take(
+                of: cluster,
+                repository: repository,
+                world: world,
+                judgesPaths: judgesPaths
+            )
             let validation = ClusterValidation(cluster: cluster, observation: observation, isAwaited: wait != nil)
             var report = validation.report()
             let change = validation.progress?.change

@@ -15,6 +15,25 @@ extension KubeClient {
         return String(decoding: response.body, as: UTF8.self)
     }
 
+    /// Whether a node's kubelet answers a new connection from the API server in time.
+    ///
+    /// The server keeps its connection for plain requests, and a firewall that arrives later lets that one pass. For an
+    /// upgrade it dials anew. It turns any answer below 400 into an error of its own, so the path is none of kubelet's.
+    ///
+    /// - Source: `tryUpgrade` in `k8s.io/apimachinery/pkg/util/proxy/upgradeaware.go`.
+    package func reachesKubelet(of node: String, within limit: Duration) async throws -> Bool {
+        let path = "/api/v1/nodes/\(PathText.escaped(node))/proxy/kopslite-validate"
+        var request = request("GET", path)
+        request.headers = [("Connection", "Upgrade"), ("Upgrade", "websocket")]
+        request.timeouts.total = limit
+        let response: HTTPResponse
+        do { response = try await http.send(request) } catch let error as FetchError where error.code == "timeout" {
+            return false
+        }
+        if response.status != 404 { try Self.check(response, "GET", path) }
+        return true
+    }
+
     /// Runs a short command without input in the only container of the pod at a path, and returns its standard output.
     package func exec(_ command: [String], inPod path: String) async throws -> String {
         let query = command.map { "&command=\(PathText.escaped($0))" }.joined()

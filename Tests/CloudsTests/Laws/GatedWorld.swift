@@ -238,6 +238,10 @@ private struct GatedKube: KubernetesAPI {
     func log(ofPod path: String) async throws -> String { try await text(at: path + "/log") }
     func exec(_ command: [String], inPod path: String) async throws -> String { try await text(at: path + "/exec") }
 
+    func reachesKubelet(of node: String, within limit: Duration) async throws -> Bool {
+        try await pass("GET", "/api/v1/nodes/\(node)/proxy") { try await base.reachesKubelet(of: node, within: limit) }
+    }
+
     func merge(_ patch: JSONValue, into path: String) async throws {
         try await pass("PATCH", path) { try await base.merge(patch, into: path) }
     }

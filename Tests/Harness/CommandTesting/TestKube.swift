@@ -28,6 +28,8 @@ final class TestKube: KubernetesAPI {
         var complete: @Sendable (JSONValue) -> JSONValue = { $0 }
         /// What a path below a Node's `proxy` leads to.
         var proxy: @Sendable (String) async throws -> JSONValue = { _ in .null }
+        /// Whether a node's kubelet answers a new connection; one that a firewall hides is silent, and gives no error.
+        var kubelet: @Sendable (String) async throws -> Bool = { _ in true }
         /// A file, or a pod's output. Without it, the client is one that only handles objects.
         var text: (@Sendable (String) throws -> String)?
     }
@@ -176,6 +178,12 @@ final class TestKube: KubernetesAPI {
 
     func log(ofPod path: String) async throws -> String { try await text(at: path + "/log") }
     func exec(_ command: [String], inPod path: String) async throws -> String { try await text(at: path + "/exec") }
+
+    func reachesKubelet(of node: String, within limit: Duration) async throws -> Bool {
+        try await answer(Request(method: "GET", path: "/api/v1/nodes/\(node)/proxy/kopslite-validate")) {
+            try await hooks.kubelet(node)
+        }
+    }
 
     private func evict(_ request: Request) async throws {
         try await answer(request) {

@@ -32,7 +32,7 @@ import Testing
         in kube: TestKube,
         refusal: String? = nil,
         forbidden: String = "nothing"
-    ) async throws -> ClusterBlockers.Findings {
+    ) async throws -> Findings {
         kube.hooks.before = { request in
             if request.path.contains(forbidden) { throw request.refusal(403, "Forbidden", "forbidden") }
             guard request.method != "GET" else { return }

@@ -22,7 +22,7 @@ struct WatchClusterCommand: ContextCommand {
         discussion: """
             AGE is the time since a machine's last report. nodeup reports at boot and with each change. protokube runs \
             on control-plane machines and reports at least every \(Int(AgentStatus.heartbeat)) s; if it stops, the \
-            machine is shown as silent and does not count as converged.
+            machine is shown as silent and does not count as converged. Nor does one whose Node is not ready.
             """
     )
 
@@ -44,6 +44,7 @@ struct WatchClusterCommand: ContextCommand {
         var elapsed = context.world.stopwatch()
         var watch = ChangeWatch()
         var outage: String?
+        var troubles = NodeTroubles(of: cluster, in: repository, context)
         while true {
             let board = try await StatusBoard.read(of: cluster.name, in: repository.store)
             // Machines report an untrusted head themselves.
@@ -61,7 +62,7 @@ struct WatchClusterCommand: ContextCommand {
                 if let reason, outage == nil { context.console.note("warning: the cloud does not answer: \(reason)") }
                 outage = reason
             }
-            let view = WatchView(
+            var view = WatchView(
                 cluster: cluster,
                 board: board,
                 head: head ?? 0,
@@ -69,6 +70,8 @@ struct WatchClusterCommand: ContextCommand {
                 shortages: shortages,
                 now: context.world.now
             )
+            // Before that, the API server may not have started.
+            if view.rows.contains(where: \.isConverged) { view.doubt(try await troubles.current()) }
             let change = FollowProgress(cluster: cluster, head: head ?? 0, board: board).change
             screen.show(view, summary: change.summary)
             if untilConverged, watch.isMoving(change, at: context.world.now) { elapsed = context.world.stopwatch() }

@@ -39,6 +39,14 @@ package struct LiveKubeAPI: KubernetesAPI {
         try await first { try await $0.exec(command, inPod: path) }
     }
 
+    package func reachesKubelet(of node: String, within limit: Duration) async throws -> Bool {
+        try await first { client in
+            // A server that is silent itself must not pass for a silent kubelet.
+            if clients.count > 1 { _ = try await client.get("/version") }
+            return try await client.reachesKubelet(of: node, within: limit)
+        }
+    }
+
     /// Tries the first address by itself, which is the one that kubeconfigs get.
     ///
     /// - Returns: Why it does not answer, and a client for the others; `nil` if it answers, or there are no others.

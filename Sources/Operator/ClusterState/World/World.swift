@@ -84,6 +84,8 @@ package protocol KubernetesAPI: Sendable {
     func text(at path: String) async throws -> String
     /// Runs a command in the only container of the pod at a path, and returns its standard output.
     func exec(_ command: [String], inPod path: String) async throws -> String
+    /// Whether a node's kubelet answers a new connection from the API server in time; throws what that server says instead.
+    func reachesKubelet(of node: String, within limit: Duration) async throws -> Bool
 }
 
 /// The credentials in a kubeconfig.
