@@ -20,7 +20,9 @@ struct NodeTroubles {
         elapsed = context.world.stopwatch()
     }
 
-    /// By machine. A long list or a silent server is asked less often; while it is silent, what it has last said stands.
+    /// The troubles by machine.
+    ///
+    /// A long list or a silent server is asked less often; while it is silent, what it has last said stands.
     mutating func current() async throws -> [String: NodeTrouble] {
         let start = elapsed()
         guard start >= due else { return known }

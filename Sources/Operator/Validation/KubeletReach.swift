@@ -58,7 +58,7 @@ struct KubeletReach: Sendable {
         return findings
     }
 
-    /// The Nodes whose kubelets should answer now. One that is not ready is named elsewhere.
+    /// The Nodes whose kubelets should answer now; one that is not ready is named elsewhere.
     private func candidates() -> [JSONValue] {
         let closed = Set(cluster.groups.filter { !servesAPI($0) }.map(\.metadata.name))
         return (observation.nodes ?? []).filter { node in
@@ -92,7 +92,9 @@ struct KubeletReach: Sendable {
         }
     }
 
-    /// Why the API server gets no connection; `nil` if it does. Throws if it has not tried.
+    /// Why the API server gets no connection; `nil` if it does.
+    ///
+    /// - Throws: If the server has not tried.
     private func obstacle(to node: String, within limit: Duration) async throws -> String? {
         do {
             return try await api.reachesKubelet(of: node, within: limit)
