@@ -2,6 +2,7 @@
 import ClusterAPI
 import ClusterState
 import Core
+import KubeAPI
 import Machines
 
 /// Asks the API server which machines do not work, since one that is cut off cannot say so in the store.

@@ -4,6 +4,7 @@ import Core
 import FoundationEssentials
 import KubeAPI
 import Machines
+import NodeAPI
 
 /// Finds the nodes on which new pods get no network, and the pods that get no sandbox for a reason of their own.
 ///

@@ -11,8 +11,7 @@ struct CutOffMachineTests {
 
     @Test(arguments: [("Unknown", "unreachable"), ("False", "not-ready"), ("True", "unhealthy")])
     func itIsNeitherRunningNorConverged(ready: String, state: String) async throws {
-        let bench = try await ValidateTests().healthy()
-        try await bench.succeed("update cluster demo.example.com --target store --yes")
+        let bench = try await ValidateTests().healthy(Bench.withGeneration())
         bench.kube.nodes[0] = [
             "metadata": ["name": "nodes-1"], "status": ["conditions": [["type": "Ready", "status": .string(ready)]]],
         ]

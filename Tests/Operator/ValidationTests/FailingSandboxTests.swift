@@ -7,6 +7,7 @@ import Testing
 
 @testable import ClusterState
 @testable import CommandTesting
+@testable import TurnTesting
 @testable import Validation
 
 /// What `validate` makes of pods that get no sandbox.

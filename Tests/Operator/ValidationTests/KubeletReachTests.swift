@@ -8,6 +8,7 @@ import Testing
 
 @testable import ClusterState
 @testable import CommandTesting
+@testable import TurnTesting
 @testable import Validation
 
 /// What `validate` says about the way from the API server to kubelets.

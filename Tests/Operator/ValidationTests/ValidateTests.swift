@@ -56,8 +56,10 @@ struct ValidateTests {
         ]
     }
 
-    func healthy() async throws -> Bench {
-        var bench = try await Bench.withCluster()
+    func healthy() async throws -> Bench { try await healthy(Bench.withCluster()) }
+
+    func healthy(_ empty: Bench) async throws -> Bench {
+        var bench = empty
         bench.cloud = TestCloud(machines: [control, worker])
         bench.kube = TestKube(
             nodes: [node("nodes-1"), node("control-plane-local-a-1")],
