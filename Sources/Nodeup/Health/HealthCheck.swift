@@ -124,6 +124,7 @@ struct HealthCheck {
         }
         found += await probe("the static pods", StaticPodProbe(context: context).symptoms)
         found += await probe("the firewall", FirewallProbe(context: context).symptoms)
+        found += await probe("the name servers") { try await NameServerNote.symptoms(on: context.node) }
         var paths = paths
         found += await probe("the paths") { try await paths.symptoms(in: context, of: units, reachesAPI: reachesAPI) }
         self.paths = paths

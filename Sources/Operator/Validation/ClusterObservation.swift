@@ -146,7 +146,7 @@ struct ClusterObservation: Sendable {
     private mutating func excusePaths() {
         judgesPaths = false
         board.reports = board.reports.map { report in
-            let paths = report.faults.filter { $0.code.hasPrefix(Self.pathCode) }
+            let paths = report.faults.filter { $0.code == AgentFailure.pathCode }
             guard !paths.isEmpty, var health = report.health else { return report }
             health.reasons.removeAll { paths.contains($0) }
             health.warnings += paths
@@ -268,8 +268,6 @@ struct ClusterObservation: Sendable {
         if storeFaults.isEmpty { storeFaults.append(Self.line(of: error)) }
     }
 
-    /// How the codes of nodeup's probes begin.
-    static let pathCode = "path-"
     static let leases = "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases"
 
     private static func renewals(in leases: [JSONValue]) -> [String: Date] {

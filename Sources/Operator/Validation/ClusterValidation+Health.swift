@@ -10,6 +10,7 @@ extension ClusterValidation {
     func healthProblems() -> [ValidationReport.Problem] {
         let faults = runningReports.flatMap { report in
             report.faults.map { problem(of: report.instance, "does not work: \($0.summary)") }
+                + (report.health?.warnings ?? []).filter(failsCluster).map { problem(of: report.instance, $0.summary) }
         }
         return faults + (observation.nodes ?? []).flatMap(conditionProblems)
     }
@@ -19,7 +20,7 @@ extension ClusterValidation {
             let unasked = (report.unaskedPrograms ?? [:]).sorted(by: <).prefix(4).map {
                 "\($0.key) was not asked about its new settings: \($0.value)".onOneLine
             }
-            let messages = (report.health?.warnings ?? []).map(\.summary) + unasked
+            let messages = (report.health?.warnings ?? []).filter { !failsCluster($0) }.map(\.summary) + unasked
             return messages.map { ValidationReport.Problem(kind: "Machine", name: report.instance, message: $0) }
         }
     }
@@ -27,6 +28,11 @@ extension ClusterValidation {
     /// The reports of the machines that are not known to be stopped.
     var runningReports: [AgentStatus] {
         observation.board.reports.filter { observation.machinesByName[$0.instance]?.state ?? "running" == "running" }
+    }
+
+    /// Neither machine of a pair has failed, but the cluster has.
+    private func failsCluster(_ warning: AgentFailure) -> Bool {
+        observation.judgesPaths && warning.code == AgentFailure.pairCode
     }
 
     private func conditionProblems(of node: JSONValue) -> [ValidationReport.Problem] {
@@ -37,7 +43,7 @@ extension ClusterValidation {
         // A machine may reach the API server, but not the store.
         let report = observation.board.report(of: "nodeup", on: name)
         if let message = node.trueCondition(NodeConditionType.unhealthy)?["message"]?.string, report?.faults == [],
-            observation.judgesPaths || !message.contains("[\(ClusterObservation.pathCode)")
+            observation.judgesPaths || !message.contains("[\(AgentFailure.pathCode)]")
         {
             problems.append(problem(of: name, message))
         }

@@ -17,6 +17,15 @@ struct MachineVerdictTests {
         #expect(result.output.contains("does not work: [a] b; c") == (verdict == .failed))
     }
 
+    @Test func twoMachinesThatDoNotReachEachOtherFailTheCluster() async throws {
+        let bench = try await ValidateTests().healthy()
+        var status = AgentStatus.sample("nodes-1", .converged)
+        status.health = HealthReport(.passed, warnings: [AgentFailure(code: AgentFailure.pairCode, message: "a and b")])
+        try await bench.report(status)
+        let text = await bench.run("validate cluster demo.example.com").exited(2).text
+        #expect(text.contains("[path-broken-between] a and b") && !text.contains("does not work"))
+    }
+
     @Test func theOriginalIsNotBlamedForItsCopy() async throws {
         let bench = try await ValidateTests().healthy()
         var status = AgentStatus.sample("nodes-1", .failed, failure: AgentFailure(code: "of-the-copy", message: ""))
