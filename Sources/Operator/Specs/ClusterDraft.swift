@@ -100,7 +100,8 @@ package struct ClusterDraft {
         spec.masterPublicName = "api.\(name)"
         spec.networkCIDR = chosenNetwork ?? network
         spec.networking = networking
-        spec.nonMasqueradeCIDR = IPv4CIDR("100.64.0.0/10")
+        // Enrolled machines get a `DefaultRange`, which depends on the fields that the operator sets afterwards.
+        if cloud.facts.launching.providesMachines { spec.nonMasqueradeCIDR = ClusterSpec.standardNonMasqueradeCIDR }
         topology.apply(
             to: &spec,
             of: name,

@@ -62,7 +62,9 @@ package struct Replacement {
         for stated in files.all {
             let key = try files.key(of: stated)
             let found = try await repository.store.read(key)
-            let object = KopsConventions.keeping(in: stated, from: found.flatMap(Self.document))
+            let stored = found.flatMap(Self.document)
+            let ranged = try await DefaultRange.completing(stated, over: stored, in: repository)
+            let object = KopsConventions.keeping(in: ranged, from: stored)
             let record = try await AppliedRecord(of: key, in: repository.store)
             if force != .everything {
                 if found == nil, case .cluster = object { throw files.missingCluster(in: repository.store) }
@@ -105,7 +107,8 @@ package struct Replacement {
         clusterName = original.clusterName ?? ""
         self.repository = repository
         try changed.refuse(unlessNamedLike: original)
-        let kept = KopsConventions.keeping(in: changed, from: original.document)
+        let ranged = try await DefaultRange.completing(changed, over: original.document, in: repository)
+        let kept = KopsConventions.keeping(in: ranged, from: original.document)
         let declaration = Declaration(clusterName: clusterName, objects: [kept])
         let key = try declaration.key(of: changed)
         guard let found = try await repository.store.read(key) else {

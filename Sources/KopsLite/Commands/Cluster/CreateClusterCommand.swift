@@ -159,6 +159,7 @@ struct CreateClusterCommand: ContextCommand {
         let edits = try preset + fields.edits()
         var cluster = draft.cluster
         if !edits.isEmpty { cluster = try Cluster(document: FieldEdit.apply(edits, to: .cluster(cluster)).document) }
+        cluster = DefaultRange.adding(to: cluster, in: draft.cloud)
         // The current releases may not be in another repository, or not go with another Kubernetes.
         if !draft.currentReleases.isEmpty,
             cluster.spec.assets != draft.cluster.spec.assets

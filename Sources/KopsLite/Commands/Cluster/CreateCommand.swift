@@ -3,6 +3,7 @@ import ArgumentParser
 import ClusterAPI
 import ClusterState
 import Core
+import Specs
 import StateStore
 
 struct CreateCommand: ContextCommand {
@@ -32,8 +33,11 @@ struct CreateCommand: ContextCommand {
         }
         let repository = try state.repository(in: context)
         let file = try DeclarationFile(input.filenames, validation: validation.mode, read: context.readFile)
-        let declarations = try file.declarations(only: nameOption.name)
+        var declarations = try file.declarations(only: nameOption.name)
         try state.createDirectory(in: context)
+        for (index, stated) in declarations.enumerated() {
+            declarations[index] = try await DefaultRange.adding(to: stated, in: repository)
+        }
         try await file.check(all: declarations, in: repository, context.console)
         for stated in declarations {
             let declaration = try await context.dialect.completing(stated, in: repository, context.world)

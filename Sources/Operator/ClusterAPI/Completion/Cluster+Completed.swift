@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import Core
+package import Core
 
 extension Cluster {
     /// The etcd release of a spec that names none, as long as its Kubernetes accepts it.
@@ -73,7 +73,7 @@ extension ClusterSpec {
     }
 
     /// `100.64.0.0/10`, the shared address space of RFC 6598.
-    private static let standardNonMasqueradeCIDR = IPv4CIDR(
+    package static let standardNonMasqueradeCIDR = IPv4CIDR(
         containing: IPv4Address(number: 100 << 24 | 64 << 16),
         prefix: 10
     )

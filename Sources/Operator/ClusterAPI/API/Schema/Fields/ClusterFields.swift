@@ -71,7 +71,7 @@ enum ClusterFields {
             nodePortAccess texts shown = nobody # Lists the networks that the firewall admits to the workers' node ports.
             nodeProblemDetector object for=addon # Configures node-problem-detector, which reports faults of machines on their Nodes.
             nodeTerminationHandler object for=cloud # Has protokube drain the machines that the cloud is about to take away.
-            nonMasqueradeCIDR text shown = `100.64.0.0/10` # Sets the range from which those of pods and Services are taken.
+            nonMasqueradeCIDR text shown = `100.64.0.0/10`, but a private range in a new cluster on bare metal # Sets the range from which those of pods and Services are taken.
             ntp object noop={} # Says who keeps the machines' clocks right.
             packages texts shown # Installs these packages of the distribution on every machine.
             podCIDR text shown = the upper half of nonMasqueradeCIDR # Sets the range from which pods get their addresses.
