@@ -17,6 +17,12 @@ extension NodeReader {
         return release.id == id && Int(release.version.prefix(while: \.isNumber)) ?? .max >= major
     }
 
+    /// The memory that the kernel manages; `nil` if it does not say.
+    func memoryMiB() async throws -> Int? {
+        let line = try await table("/proc/meminfo").first { $0[0] == "MemTotal:" }
+        return line?.dropFirst().first.flatMap(Int.init).map { $0 >> 10 }
+    }
+
     /// The names in a directory, without the one that every new file system has.
     func contents(of directory: FilePath) async throws -> [ByteString] {
         try await list(directory).filter { $0 != "lost+found" }

@@ -15,6 +15,7 @@ extension MachinePreflight {
         in store: any StateStore
     ) async throws -> [Finding] {
         var found = [try await downloads(config, http: CurlClient())]
+        found.append(await ranges(config.network))
         for volume in volumes {
             if let device = volume.device { found.append(try await disk(FilePath(device), for: volume)) }
             if let path = volume.directory {
@@ -22,6 +23,21 @@ extension MachinePreflight {
             }
         }
         return found.compactMap(\.self)
+    }
+
+    /// Only a warning, since the cluster's ranges can no longer be changed.
+    func ranges(_ network: NetworkConfig) async -> Finding? {
+        await check("its addresses and routes", .warning) {
+            let used = try await UsedNetworks {
+                try await runner.run(Command("ip", ["-json", "-4"] + $0, outputLimit: 256 << 20))
+            }
+            return used.overlaps(with: network).finding(
+                .warning,
+                code: "range-overlap",
+                "this machine uses addresses of the cluster",
+                hint: "move that network or remove that route, or else some pods, Services or hosts cannot be reached"
+            )
+        }
     }
 
     /// The first file that the machine lacks and cannot get; asking for the others would only take as long again.

@@ -26,7 +26,7 @@ struct MachinePreflight {
     }
 
     /// A check that needs a service has not passed without it, and must not hide the finding that says why.
-    private func check(
+    func check(
         _ subject: String,
         _ severity: Finding.Severity,
         _ body: () async throws -> Finding?
@@ -86,11 +86,10 @@ struct MachinePreflight {
 
     private func memory() async throws -> Finding? {
         let needed = role == .controlPlane ? 1700 : 700
-        let line = try await node.table("/proc/meminfo").first { $0[0] == "MemTotal:" }
-        guard let total = line?.dropFirst().first.flatMap(Int.init), total >> 10 < needed else { return nil }
+        guard let total = try await node.memoryMiB(), total < needed else { return nil }
         return Finding(
             code: "memory-low",
-            "the machine has \(total >> 10) MiB of memory",
+            "the machine has \(total) MiB of memory",
             hint: "give it at least \(needed) MiB"
         )
     }

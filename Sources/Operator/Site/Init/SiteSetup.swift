@@ -48,6 +48,7 @@ package struct SiteSetup {
             if options.hasAddons { try await refuseWebServer() }
             let rehearsal = try await Rehearsal(beside: repository).repository()
             _ = try await declaration.create(in: rehearsal.store, now: world.now)
+            try await refuseOverlap(of: rehearsal.resolved(name))
             try await host.enrollment(of: node, at: own, into: name, in: rehearsal).requirePlace()
             try await rehearseUpdate(of: name, in: rehearsal)
 
@@ -88,6 +89,20 @@ package struct SiteSetup {
         }
     }
 
+    /// Only a new cluster can still choose its ranges; for any other, `nodeup join` warns.
+    private func refuseOverlap(of cluster: ResolvedCluster) async throws {
+        guard !options.ignored.contains("range-overlap") else { return }
+        let used = try await host.machine.usedNetworks()
+        let overlaps = used.overlaps(with: cluster.network)
+        guard !overlaps.isEmpty else { return }
+        let free = DefaultRange.first { used.obstacle(to: $0) == nil && !$0.overlaps(cluster.networkCIDR) }
+        throw CommandFailure(
+            overlaps.joined(separator: ", and "),
+            remedy: "choose other ranges with --set spec.nonMasqueradeCIDR=\(free?.description ?? "NETWORK"),"
+                + " since they cannot be changed later; if pods never need that network, pass --ignore range-overlap"
+        )
+    }
+
     /// Goes on with the cluster of an earlier run, unless another one is asked for.
     private func accept(existing name: String) throws {
         if let clusterName = options.clusterName, clusterName != name {
@@ -121,7 +136,7 @@ package struct SiteSetup {
         if spec.assets != draft.cluster.spec.assets || spec.kubernetesVersion != draft.kubernetesVersion {
             draft.currentReleases = []
         }
-        let cluster = try edited(draft)
+        let cluster = DefaultRange.adding(to: try edited(draft), in: cloud)
         _ = try ResolvedCluster(cluster, groups: draft.groups, store: LocalStore.url, clouds: clouds)
         return Declaration(
             clusterName: name,

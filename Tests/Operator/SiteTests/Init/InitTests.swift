@@ -91,6 +91,43 @@ import Testing
         #expect(result.code == 1 && result.notes.contains(words) && keys.isEmpty, "\(result.text)")
     }
 
+    private static let links = "ip -4 -json address show"
+    private static let routes = "ip -4 -json route show table all"
+    private static let tunnel = #"[{"dst": "10.181.0.0/16", "dev": "wg0", "table": "52"}]"#
+
+    private func machine(answering line: String, with text: String, status: Int = 0) -> Machine {
+        Machine(answers: [line: Execution(status: status, standardOutput: Array(text.utf8))])
+    }
+
+    @Test(arguments: [
+        (routes, tunnel), (links, #"[{"ifname": "wg0", "addr_info": [{"local": "10.176.3.1", "prefixlen": 32}]}]"#),
+    ])
+    func aRangeThatTheMachineUsesIsRefused(line: String, text: String) async throws {
+        let used = machine(answering: line, with: text)
+        let bench = makeBench(used)
+        let result = await bench.run(command)
+        let option = "--set spec.nonMasqueradeCIDR=10.184.0.0/13"
+        #expect(result.code == 1 && result.notes.contains("wg0") && result.notes.contains(option), "\(result.text)")
+        #expect(await bench.store.keys.isEmpty)
+        #expect(await bench.run(command, option).code == 2)
+        #expect(try await bench.repository.resolved(name).network.podCIDR == "10.188.0.0/14")
+        #expect(await makeBench(used).run(command, "--ignore range-overlap").code == 2)
+    }
+
+    @Test(arguments: [links, routes], [(1, ""), (0, "{}"), (0, "[{")])
+    func aListThatCannotBeReadIsNotEmpty(line: String, answer: (status: Int, text: String)) async {
+        let bench = makeBench(machine(answering: line, with: answer.text, status: answer.status))
+        #expect(await bench.run(command).code == 1)
+        #expect(await bench.store.keys.isEmpty)
+    }
+
+    @Test func aDeclaredClusterIsNotRefusedForItsRanges() async {
+        var bench = makeBench(Machine(answers: ["nodeup join -": Execution(status: 1)]))
+        #expect(await bench.run(command).code == 1)
+        bench.shell = machine(answering: Self.routes, with: Self.tunnel)
+        #expect(await bench.run(command).code == 2)
+    }
+
     @Test func thePreflightAsksForTheChosenPort() async {
         let machine = Machine()
         #expect(await makeBench(machine).run(command, "--set spec.kubeAPIServer.securePort=6443").code == 2)
