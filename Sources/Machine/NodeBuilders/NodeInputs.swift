@@ -95,6 +95,8 @@ package struct NodeFacts: Codable, Sendable, Equatable {
     package var timeService: TimeService?
     /// The size for the conntrack table: it grows with the processors, and is never less than it is now.
     package var conntrackEntries: Int?
+    /// The machine's memory, rounded up; `nil` if it is not known.
+    package var memoryGiB: Int?
     /// Whether neither containerd nor runc is where a package would put it; `nil` means no.
     package var lacksRuntimePackages: Bool?
 

@@ -134,6 +134,7 @@ enum ChangeSamples {
         "timeServers": config { $0.timeServers = [] },
         "updatePolicy": config { $0.updatePolicy = .external },
         "hasNodeBalancer": config { $0.hasNodeBalancer = true },
+        "reservesMemory": config { $0.reservesMemory = true },
         "hasNodeDefaults": config { $0.hasNodeDefaults = true },
         "nodeup": config { $0.nodeup = ["amd64": other] },
         "maxUnavailable": config { $0.maxUnavailable = "2" },

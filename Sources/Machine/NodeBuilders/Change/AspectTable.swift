@@ -39,6 +39,7 @@ extension Aspect {
         Aspect("server-version", .field(\.kubernetesVersion).on(.controlPlane), .restart, because: Reasons.version)
             .guarded(by: .pods),
         Aspect("kubelet-flags", .field(\.flags["kubelet"]), .restart, because: Reasons.flags).tried,
+        Aspect("worker-memory", .field(\.reservesMemory).on(.node), .restart, "its reserved memory changes").tried,
         Aspect("pod-flags", ConfigPart(\.podFlags), .restart, because: Reasons.flags).guarded(by: .pods),
         Aspect("pod-resources", .controlPlane(\.resources), .restart, because: Reasons.resources).guarded(by: .pods),
         Aspect("kubelet", .asset("kubelet"), .restart, because: Reasons.programs).tried,
@@ -153,6 +154,7 @@ extension Aspect {
         Aspect("addon-chains", .field(\.addonChains), .reload),
         Aspect("node-balancer", .field(\.hasNodeBalancer), .reload).shared,
         Aspect("node-defaults", .field(\.hasNodeDefaults), .reload),
+        Aspect("reserves-memory", .field(\.reservesMemory), .reload),
         Aspect("server-names", .controlPlane(\.apiServerNames), .reload),
         Aspect("encrypts", .controlPlane(\.encryptsSecrets), .reload),
         Aspect("keyset-revisions", .field(\.keysetRevisions), .reload).shared,

@@ -19,6 +19,7 @@ struct KubeletFlags: Sendable {
         ]
         if !context.isControlPlane { flags["bootstrap-kubeconfig"] = NodePaths.kubeletBootstrapKubeconfig.string }
         flags["provider-id"] = context.boot.placement?.providerID
+        flags["system-reserved"] = WorkerReservation.flag(for: context.config, memoryGiB: context.facts.memoryGiB)
         let labels = KubeletLabels(context.config.nodeLabels).own.merging(context.boot.placement?.nodeLabels ?? [:]) {
             declared,
             _ in declared

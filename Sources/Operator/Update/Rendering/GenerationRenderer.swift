@@ -27,6 +27,8 @@ struct GenerationRenderer {
     var secondStores: [String: String] = [:]
     /// Whether the cluster gets graceful shutdown, a managed clock and security updates without asking.
     var hasNodeDefaults = false
+    /// Whether workers keep memory from their pods without asking.
+    var reservesMemory = false
     /// Where control planes keep the cluster's names.
     var names: PublishedNames?
     var held = HeldGroups()
@@ -139,6 +141,8 @@ struct GenerationRenderer {
             config.packages.append("tzdata")
         }
         if hasNodeDefaults { config.hasNodeDefaults = true }
+        // In every group, so that it is also kept while the cluster has no workers.
+        if reservesMemory { config.reservesMemory = true }
     }
 
     private func kubeletConfiguration(of group: InstanceGroup) throws -> JSONValue {

@@ -108,6 +108,8 @@ public struct NodeConfig: Codable, Sendable, Equatable {
     package var updatePolicy: UpdatePolicy?
     /// Whether the cluster has begun with graceful shutdown, a managed clock and security updates; `nil` means no.
     package var hasNodeDefaults: Bool?
+    /// Whether the cluster has begun with workers that keep memory from their pods; `nil` means no.
+    package var reservesMemory: Bool?
     /// Whether LoadBalancers get the nodes' addresses; `nil` means no.
     package var hasNodeBalancer: Bool?
     /// The nodeup that the machines should run, by architecture; `nil` in generations of older releases.

@@ -97,7 +97,7 @@ enum KubeletFields {
             shutdownGracePeriodCriticalPods duration config=shutdownGracePeriodCriticalPods gate=GracefulNodeShutdown:21 = 10s along with the default shutdownGracePeriod # Keeps this last part of shutdownGracePeriod for critical pods.
             streamingConnectionIdleTimeout duration --streaming-connection-idle-timeout alsoConfig # Closes an idle exec or port forwarding after this long.
             systemCgroups text --system-cgroups alsoConfig rule=path orEmpty # Names the cgroup for the machine's other processes.
-            systemReserved map --system-reserved alsoConfig rule=quantity keys=resource shown = none, except on control planes that run pods # Keeps these resources from pods, for the operating system.
+            systemReserved map --system-reserved alsoConfig rule=quantity keys=resource shown = some on control planes that run pods, and memory on the workers of a new cluster # Keeps these resources from pods, for the operating system.
             systemReservedCgroup text --system-reserved-cgroup alsoConfig rule=path orEmpty shown # Names the cgroup on which systemReserved is enforced.
             taints texts elsewhere rule=taint shown = none # Puts these taints on the Nodes, each written as key=value:Effect.
             tlsCertFile text --tls-cert-file config=tlsCertFile ours= remedy: remove it, API servers accept only the cluster's own certificates
