@@ -18,6 +18,7 @@ enum NodeFactsProbe {
         if try await node.runs("debian", from: 13) { facts.hasDockerCLIPackage = true }
         if try await node.status(of: NodePaths.gossipConfiguration) != nil { facts.hasGossipAgent = true }
         if try await !hasRuntimePackage(node) { facts.lacksRuntimePackages = true }
+        facts.memoryGiB = try await node.memoryMiB().map { ($0 + 1023) >> 10 }
         facts.timeService = try await timeService(of: node)
         if !facts.isContainer { facts.conntrackEntries = try await conntrackEntries(of: node) }
         return facts
