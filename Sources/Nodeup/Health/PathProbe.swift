@@ -29,8 +29,11 @@ struct PathProbe {
         return context.inputs.config.network.hasExternalCNI == true || Self.telling(report) == lastFindings
     }
 
-    mutating func symptoms(in context: ProbeContext, of units: [RunningUnit], reachesAPI: Bool) async throws -> [Symptom]
-    {
+    mutating func symptoms(
+        in context: ProbeContext,
+        of units: [RunningUnit],
+        reachesAPI: Bool
+    ) async throws -> [Symptom] {
         working = []
         let isOurs = context.inputs.config.network.hasExternalCNI != true
         let name = isOurs ? NodeupService.network : NodeRequirements.kubelet
@@ -78,12 +81,16 @@ struct PathProbe {
         switch finding.state {
         case .fault: kind = .fault(after: .zero)
         case .shared: kind = hasWorked ? .fault(after: .zero) : .warning
-        case .unavailable: kind = .warning
+        case .warning: kind = .warning
         case .suspected where !hasWorked: return nil
         case .pending, .suspected: kind = .starting
         }
         let failure = finding.failure
-        return Symptom(kind, of: finding.subject, Failure(.transient, code: failure.code, failure.message, hint: failure.hint))
+        return Symptom(
+            kind,
+            of: finding.subject,
+            Failure(.transient, code: failure.code, failure.message, hint: failure.hint)
+        )
     }
 
     /// Not every pod network serves the host, so only a path that has worked can fail.

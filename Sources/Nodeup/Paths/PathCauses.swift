@@ -16,6 +16,12 @@ struct PathCauses {
         let remedy: String
     }
 
+    /// An address of a node's range for which there is a foreign route.
+    private struct Stray {
+        let address: IPv4Address
+        let entry: PodRouteTable.Entry
+    }
+
     /// How long an answer is used, so that a lasting fault does not start programs in every round.
     private static let lifetime = Duration.seconds(15)
     private static let listingInterval = Duration.seconds(60)
@@ -26,7 +32,7 @@ struct PathCauses {
     private let chains: () throws -> [FilterChain]
     private var now = Duration.zero
     private var answers: [[String]: (result: CommandResult?, expiry: Duration)] = [:]
-    private var strays: (routes: [IPv4CIDR], expiry: Duration)?
+    private var strays: (routes: [Stray], expiry: Duration)?
 
     init(
         of inputs: NodeInputs,
@@ -56,16 +62,23 @@ struct PathCauses {
 
     /// A route into a node's range that wins over ours; the probes would miss one that leaves out their own addresses.
     mutating func strayRoute(among routes: PodRoutes, from place: ProbePlace) async -> (node: String, cause: Cause)? {
-        if strays.map({ now >= $0.expiry }) ?? true { strays = (await listStrays(), now + Self.listingInterval) }
-        for stray in strays?.routes.prefix(8) ?? [] {
-            guard let entry = routes.entries.first(where: { $0.range.contains(stray) }),
-                let address = stray.address(at: 2)
-            else { continue }
+        if strays.map({ now >= $0.expiry }) ?? true {
+            let found = await listStrays().lazy.compactMap { route in
+                routes.entries.first { $0.range.overlaps(route) }.map { entry in
+                    let common = route.prefix > entry.range.prefix ? route : entry.range
+                    return Stray(address: common.address(at: 2) ?? common.base, entry: entry)
+                }
+            }
+            strays = (Array(found.prefix(32)), now + Self.listingInterval)
+        }
+        // Only those that win are asked for again before the next listing.
+        while let stray = strays?.routes.first {
             let cause =
-                entry.range == place.range
-                ? await route(["\(address)"], expecting: "dev \(CNIConfiguration.bridge)")
-                : await route(to: address, on: entry, from: place)
-            if let cause { return (entry.node, cause) }
+                stray.entry.range == place.range
+                ? await route(["\(stray.address)"], expecting: "dev \(CNIConfiguration.bridge)")
+                : await route(to: stray.address, on: stray.entry, from: place)
+            if let cause { return (stray.entry.node, cause) }
+            strays?.routes.removeFirst()
         }
         return nil
     }
@@ -75,7 +88,7 @@ struct PathCauses {
         let hooks = hooks + [.prerouting]
         let saved = await ask(["iptables-save", "--counters"])?.text ?? ""
         let foreign = (forHint(chains) ?? []).filter { chain in
-            hooks.contains(chain.hook) && !Self.knownTables.contains(chain.table)
+            hooks.contains(chain.hook) && !Self.isKnown(chain)
         }
         let signs =
             foreign.filter(\.drops).map { "the chain \($0.name) of nftables' table \($0.table) has the policy drop" }
@@ -107,14 +120,21 @@ struct PathCauses {
     }
 
     /// Those of iptables, whose rules say more, and kube-proxy's.
-    private static let knownTables = ["filter", "mangle", "raw", "security", "kube-proxy"].map { "ip \($0)" }
+    private static func isKnown(_ chain: FilterChain) -> Bool {
+        let isOfIPTables = ["filter", "mangle", "raw", "security"].contains { chain.table == "ip \($0)" }
+        return chain.table == "ip kube-proxy" || isOfIPTables && chain.name == "\(chain.hook)".uppercased()
+    }
 
     private func linkMTU() async -> Int? {
         await forHint { try await LinkMTU.of(inputs.boot.address, on: node) }
             .map { hasTunnel ? $0 - PodTunnel.overhead : $0 }
     }
 
-    private mutating func route(to address: IPv4Address, on peer: PodRouteTable.Entry, from place: ProbePlace) async
+    private mutating func route(
+        to address: IPv4Address,
+        on peer: PodRouteTable.Entry,
+        from place: ProbePlace
+    ) async
         -> Cause?
     {
         guard let gateway = peer.address else { return nil }
@@ -135,15 +155,18 @@ struct PathCauses {
         )
     }
 
-    /// The routes to several addresses of pods that are neither ours nor the bridge's.
+    /// The routes among the pods' addresses that are not ours.
     private func listStrays() async -> [IPv4CIDR] {
         let pods = inputs.config.network.podCIDR
-        let listing = await forHint { try await runner.output("ip", "-4", "route", "show", "table", "all", "root", pods) }
-        let ours = [" proto \(PodNetwork.routeProtocol) ", " dev \(CNIConfiguration.bridge) "].map { Array($0.utf8) }
+        let listing = await forHint {
+            try await runner.output("ip", "-4", "route", "show", "table", "all", "root", pods)
+        }
+        let marks = ["proto \(PodNetwork.routeProtocol)", "dev \(CNIConfiguration.bridge)", "dev \(PodTunnel.link)"]
+        let ours = marks.map { Array(" \($0) ".utf8) }
         return (listing?.utf8.split(separator: UInt8(ascii: "\n")) ?? []).compactMap { line in
             guard !ours.contains(where: { line.firstRange(of: $0) != nil }) else { return nil }
             let words = String(decoding: line, as: UTF8.self).split(separator: " ").prefix(2)
-            return words.lazy.compactMap { $0.contains("/") ? IPv4CIDR(String($0)) : nil }.first
+            return words.lazy.compactMap { IPv4CIDR($0.contains("/") ? String($0) : "\($0)/32") }.first
         }
     }
 

@@ -5,7 +5,7 @@ import KubeAPI
 
 /// What a machine tells its peers about its probe.
 ///
-/// - Shape: JSON in the annotation ``annotation`` of its Node. It changes only when the probe starts or a path breaks or mends.
+/// - Shape: JSON in the annotation ``annotation`` of its Node. It does not change while all paths work.
 struct PathNotice: Codable, Equatable, Sendable {
     static let annotation = "kopslite.io/probe"
 
@@ -17,8 +17,10 @@ struct PathNotice: Codable, Equatable, Sendable {
     var lost: [String] = []
     /// Whether that is so with every peer that has a probe.
     var isCutOff = false
-    /// Whether it has found a fault that needs no peer's word.
+    /// Whether it has taken the blame for its losses.
     var isAtFault = false
+    /// Changes twice a minute while a peer confirms a loss, since a notice outlives the agent that has written it.
+    var beat = 0
 
     init(_ place: ProbePlace, token: String) {
         (address, mtu, self.token) = ("\(place.address)", place.mtu, token)

@@ -23,8 +23,8 @@ struct PathReport: Codable, Equatable, Sendable {
             /// Either this machine or a peer is to blame.
             case shared
             case fault
-            /// No probes can be sent.
-            case unavailable
+            /// No probes can be sent, or a path is closed that pods can do without.
+            case warning
         }
 
         let state: State

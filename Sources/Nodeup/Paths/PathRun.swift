@@ -27,6 +27,7 @@ struct PathRun<Link: ProbeLink> {
     /// When all kinds of packet were last sent, and whether that was in the last round.
     private var lastFull: (time: Duration, isAwaited: Bool)?
     private var ownPodsLost: Duration?
+    private var kubeletLost: Duration?
     private var services = PathVerdict.Services.unknown
     private var told: (notice: PathNotice, at: Duration)?
     /// When the API server is next asked after it has failed, and when it has last answered.
@@ -67,7 +68,7 @@ struct PathRun<Link: ProbeLink> {
                 hint: "see journalctl -u nodeup-network",
                 cause: error
             )
-            let finding = PathReport.Finding(state: .unavailable, subject: "probes", failure: AgentFailure(failure))
+            let finding = PathReport.Finding(state: .warning, subject: "probes", failure: AgentFailure(failure))
             try await write(PathReport(written: now, proven: now, findings: [finding]))
             return PathTiming.fullRound
         }
@@ -92,7 +93,12 @@ struct PathRun<Link: ProbeLink> {
     }
 
     /// Takes in the answers to the last round, and returns whether all is well.
-    private mutating func judge(at place: ProbePlace, among routes: PodRoutes, isChanging: Bool, at now: Duration) async throws -> Bool {
+    private mutating func judge(
+        at place: ProbePlace,
+        among routes: PodRoutes,
+        isChanging: Bool,
+        at now: Duration
+    ) async throws -> Bool {
         guard let sightings = try link.receive() else { return true }
         for index in paths.indices { paths[index].note(sightings, from: lastRound, to: now) }
         lastRound = now
@@ -103,6 +109,8 @@ struct PathRun<Link: ProbeLink> {
         }
         if full.isAwaited {
             ownPodsLost = sightings.contains(.answer(to: .knock, from: place.address)) ? nil : ownPodsLost ?? now
+            let isOpen = machineAddress.map { sightings.contains(.answer(to: .kubelet, from: $0)) } ?? true
+            kubeletLost = isOpen ? nil : kubeletLost ?? now
             await noteServices(sightings, at: now)
         }
         await readPeers(at: now)
@@ -111,6 +119,7 @@ struct PathRun<Link: ProbeLink> {
             place: place,
             routes: routes,
             ownPodsLost: ownPodsLost.map { now - $0 },
+            kubeletLost: kubeletLost.map { now - $0 },
             services: services,
             paths: paths,
             blame: blame,
@@ -123,8 +132,9 @@ struct PathRun<Link: ProbeLink> {
         var notice = PathNotice(place, token: token)
         notice.lost = blame.lasting.compactMap { $0.notice?.token }
         (notice.isCutOff, notice.isAtFault) = (blame.isCutOff, isAtFault)
+        if blame.hasConfirmation { notice.beat = Int(now / .seconds(30)) }
         await tell(notice, at: now)
-        return report.findings.isEmpty && services == .work
+        return report.findings.allSatisfy { $0.state == .warning } && services == .work
     }
 
     private mutating func send(from place: ProbePlace, isFull: Bool, at now: Duration) {
@@ -136,17 +146,18 @@ struct PathRun<Link: ProbeLink> {
         lastFull?.isAwaited = false
         guard isFull else { return }
         link.knockFromMachine()
-        if let serviceAddress { link.send(Self.servicePacket, to: serviceAddress) }
+        if let machineAddress { link.send(.kubelet, to: machineAddress) }
+        if let serviceAddress { link.send(.service, to: serviceAddress) }
         lastFull = (now, true)
     }
 
+    private var machineAddress: IPv4Address? { IPv4Address(inputs.boot.address) }
     /// The API's Service has no pod behind it, and so no NetworkPolicy.
     private var serviceAddress: IPv4Address? { IPv4Address(inputs.config.network.apiServiceAddress) }
-    private static var servicePacket: ProbePacket { .connection(port: 443) }
 
     /// Services count as lost only for as long as the machine itself reaches the API server.
     private mutating func noteServices(_ sightings: Set<Sighting>, at now: Duration) async {
-        if let serviceAddress, sightings.contains(.answer(to: Self.servicePacket, from: serviceAddress)) {
+        if let serviceAddress, sightings.contains(.answer(to: .service, from: serviceAddress)) {
             services = .work
             return
         }
@@ -160,22 +171,10 @@ struct PathRun<Link: ProbeLink> {
         }
     }
 
-    /// Reads the Nodes of peers that are new or lose packets; at rest it reads only those without a probe, and rarely.
     private mutating func readPeers(at now: Duration) async {
         // Of two machines that start at once, at least one thus reads the other's notice.
         guard told?.notice.token == token else { return }
-        for index in paths.indices {
-            let path = paths[index]
-            let lostFor = path.lostSince.map { now - $0 } ?? .zero
-            let age = path.readAt.map { now - $0 }
-            let isDue =
-                switch age {
-                case nil: true
-                case let age? where lostFor > .seconds(60): age >= .seconds(15)
-                case let age? where lostFor > .zero || path.hasNews: age >= PathTiming.round * 2
-                case let age?: path.notice == nil && age >= .seconds(300)
-                }
-            guard isDue else { continue }
+        for (index, path) in paths.enumerated() where path.needsReading(at: now) {
             var found: JSONValue?
             let isRead = await ask(at: now) { found = try await $0.get("/api/v1/nodes/\(path.peer.node)") }
             if isRead { paths[index].note(found, at: now) }

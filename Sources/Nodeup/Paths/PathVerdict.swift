@@ -21,6 +21,8 @@ struct PathVerdict {
         let routes: PodRoutes
         /// For how long the machine has not reached its own pods.
         let ownPodsLost: Duration?
+        /// For how long its pods have not reached its kubelet.
+        let kubeletLost: Duration?
         let services: Services
         let paths: [PeerPath]
         let blame: PathBlame
@@ -33,11 +35,11 @@ struct PathVerdict {
 
     init(of inputs: NodeInputs, causes: PathCauses) { (self.inputs, self.causes) = (inputs, causes) }
 
-    /// The report, and whether it has a fault that needs no peer's word.
+    /// The report, and whether this machine takes the blame for what it loses with its peers.
     mutating func report(on seen: Observation, at now: Duration) async -> (PathReport, isAtFault: Bool) {
         causes.begin(at: now, listsRoutes: seen.isChanging)
         let local = await localFindings(seen)
-        let isAtFault = local.contains { $0.state == .fault }
+        let isAtFault = local.contains { $0.state == .fault && $0.subject != Subject.routes }
         let remote = await peerFindings(seen, besides: local.map(\.subject), isAtFault: isAtFault)
         let peers = seen.paths.filter(\.works).map { Subject.peer($0.peer.node) }
         let working =
@@ -48,7 +50,7 @@ struct PathVerdict {
         let all = local + remote
         report.findings = all.filter { $0.subject != Subject.services } + all.filter { $0.subject == Subject.services }
         report.working = working.filter { subject in !all.contains { $0.subject == subject } }
-        return (report, isAtFault)
+        return (report, isAtFault || !seen.blame.own.isEmpty)
     }
 
     private mutating func localFindings(_ seen: Observation) async -> [Finding] {
@@ -62,6 +64,16 @@ struct PathVerdict {
                 if cause == nil { cause = await causes.filters(at: [.input, .output]) }
                 findings.append(finding(.fault, Subject.ownPods, loss, cause))
             }
+        }
+        // An operator may mean to keep pods from kubelet, and validate tries the API server's way there.
+        if let age = seen.kubeletLost, age >= PathBlame.grace, let cause = await causes.filters(at: [.input]) {
+            let failure = Failure(
+                .transient,
+                code: "kubelet-port-closed",
+                "its pods do not reach kubelet's port 10250; \(cause.sign)",
+                hint: "admit that port from the control plane, and from pods such as those of metrics-server"
+            )
+            findings.append(Finding(state: .warning, subject: "kubelet's port", failure: AgentFailure(failure)))
         }
         if let stray = await causes.strayRoute(among: seen.routes, from: seen.place) {
             findings.append(finding(.fault, Subject.routes, "it does not reach all pods of \(stray.node)", stray.cause))
@@ -82,7 +94,8 @@ struct PathVerdict {
         return findings
     }
 
-    private mutating func peerFindings(_ seen: Observation, besides named: [String], isAtFault: Bool) async -> [Finding] {
+    private mutating func peerFindings(_ seen: Observation, besides named: [String], isAtFault: Bool) async -> [Finding]
+    {
         func unnamed(_ paths: [PeerPath]) -> [PeerPath] { paths.filter { !named.contains(Subject.peer($0.peer.node)) } }
         var findings: [Finding] = []
         let own = unnamed(seen.blame.own + (isAtFault ? seen.blame.shared : []))

@@ -15,8 +15,9 @@ struct PeerPath {
     private(set) var notice: PathNotice?
     private(set) var address: IPv4Address?
     private(set) var isReady = false
-    /// When its Node was last read.
+    /// When its Node was last read, and when the notice was then last found changed.
     private(set) var readAt: Duration?
+    private(set) var changedAt: Duration?
     private(set) var loss: Loss?
     private(set) var lostSince: Duration?
     /// A time after which one of its probes has arrived.
@@ -31,6 +32,16 @@ struct PeerPath {
 
     var works: Bool { heardAfter != nil && loss == nil }
 
+    /// Its Node is read when packets are lost or it may have got a probe, and never while the path works.
+    func needsReading(at now: Duration) -> Bool {
+        guard let readAt, let changedAt else { return true }
+        let quick = PathTiming.round * 2
+        if hasNews { return now - readAt >= quick }
+        if let lostSince { return now - readAt >= (now - lostSince > .seconds(60) ? .seconds(15) : quick) }
+        // A new machine that is cut off has no other way to tell of its probe.
+        return notice == nil && now - readAt >= min(max(quick, readAt - changedAt), .seconds(60))
+    }
+
     /// Takes in its Node; a probe that has started anew begins with a clean record.
     mutating func note(_ node: JSONValue?, at now: Duration) {
         let new = node.flatMap { PathNotice(of: $0, range: peer.range) }
@@ -38,6 +49,7 @@ struct PeerPath {
             self = Self(to: peer)
             lastHeard = [.knock: now, .datagram: now]
         }
+        if new != notice || changedAt == nil { changedAt = now }
         (notice, readAt, hasNews) = (new, now, false)
         isReady = node?.isReady == true
         address = new.flatMap { IPv4Address($0.address) }

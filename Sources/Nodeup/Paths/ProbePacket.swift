@@ -14,6 +14,8 @@ enum ProbePacket: Hashable, Sendable {
     /// The port of the service `discard`, on which nothing listens in the probe's namespace.
     static let port: UInt16 = 9
     static let knock = connection(port: port)
+    static let kubelet = connection(port: 10250)
+    static let service = connection(port: 443)
     static let smallPing = ping(size: 28)
 
     var transport: KernelSocket.Transport {
@@ -68,11 +70,12 @@ enum Sighting: Hashable, Sendable {
         switch KernelSocket.Transport(rawValue: start[9]) {
         case .tcp where start.count >= 40:
             let sourcePort = UInt16(start.word(at: 20))
-            // SYN, SYN with ACK, and RST with ACK.
+            // SYN, SYN with ACK, and RST with ACK; only the Service has to take the connection.
             switch start[33] & 0x17 {
             case 0x02 where isForProbe: self = .probe(.knock, from: source)
             case 0x12: self = .answer(to: .connection(port: sourcePort), from: source)
-            case 0x14 where sourcePort == ProbePacket.port: self = .answer(to: .knock, from: source)
+            case 0x14 where .connection(port: sourcePort) != ProbePacket.service:
+                self = .answer(to: .connection(port: sourcePort), from: source)
             default: return nil
             }
         case .udp where isForProbe: self = .probe(.datagram, from: source)

@@ -31,21 +31,28 @@ struct ProbePort: ProbeLink {
     /// The name of the link's end on the bridge, and of the holder of its address.
     static let link = "kopslite-probe"
 
-    let node: any NodeReader
+    let node: any NodeWriter
     let runner: any CommandRunner
     /// `nil` if it could not be made.
     let namespace: NetworkNamespace?
-    var leases = CNIConfiguration.leases
+    private let leases = CNIConfiguration.leases
     private var place: ProbePlace?
     private var machineSocket: KernelSocket?
 
-    init(in namespace: NetworkNamespace?, node: any NodeReader, runner: any CommandRunner) {
+    init(in namespace: NetworkNamespace?, node: any NodeWriter, runner: any CommandRunner) {
         (self.namespace, self.node, self.runner) = (namespace, node, runner)
     }
 
     mutating func attach(in range: IPv4CIDR) async throws -> ProbePlace {
         guard let namespace else { throw Self.failure("its network namespace has not been made") }
-        let wanted = ProbePlace(range: range, address: try await lease(in: range), mtu: try await podMTU())
+        let wanted: ProbePlace
+        do {
+            wanted = ProbePlace(range: range, address: try await lease(in: range), mtu: try await podMTU())
+        } catch {
+            // A pod may get the address that the link still has.
+            if exchange(&place, with: nil) != nil { try await runner.succeeds("ip", "link", "delete", Self.link) }
+            throw error
+        }
         let bridge = CNIConfiguration.bridge
         if try await !exists(bridge) {
             // Without an address of its own, a bridge changes it with its ports. The plugin may just be making it too.
@@ -129,6 +136,7 @@ struct ProbePort: ProbeLink {
         guard let free = candidates.first(where: { !taken.contains($0) }) else {
             throw Self.failure("every address of \(range) has a lease in \(leases)")
         }
+        try await node.makeDirectory(leases, attributes: FileAttributes(mode: 0o755))
         let options: FileDescriptor.OpenOptions = [.create, .exclusiveCreate, .closeOnExec]
         let file = try FileDescriptor.open(path(of: free), .writeOnly, options: options, permissions: .ownerReadWrite)
         do { _ = try file.closeAfter { try file.writeAll(holder) } } catch {

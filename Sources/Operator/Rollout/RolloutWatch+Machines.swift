@@ -137,7 +137,7 @@ extension RolloutWatch {
     func hasPassedOnce(_ machine: String) async throws -> Bool {
         let board = try await StatusBoard.read(of: cluster.name, in: update.repository.store, machine: machine)
         guard let report = board.report(of: "nodeup", on: machine), report.health?.hasPassedOnce == true,
-            report.generation == generation, report.phase != .failed, !report.isHeld
+            report.generation == generation, report.phase != .failed, !report.isHeld, fault(in: report) == nil
         else { return false }
         let reason = try await asking { try await obstacle(ofNode: machine, $0) }
         return reason == nil

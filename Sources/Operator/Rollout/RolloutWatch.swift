@@ -205,7 +205,8 @@ final class RolloutWatch {
 
     /// A broken path holds up only drains. If the change has broken it, the machine goes back and reports that.
     func fault(in report: AgentStatus) -> AgentFailure? {
-        report.faults.first { $0.code != AgentFailure.pathCode || !undrained.contains(report.instance) }
+        if undrained.contains(report.instance) { return report.faults.first { $0.code != AgentFailure.pathCode } }
+        return report.faults.first ?? report.health?.warnings.first { $0.code == AgentFailure.pairCode }
     }
 
     func refuseFailure(in report: AgentStatus) throws {

@@ -122,8 +122,10 @@ struct KubeletReach: Sendable {
     }
 
     private func problem(of node: String, _ reason: String) -> ValidationReport.Problem {
+        let warnings = observation.board.report(of: "nodeup", on: node)?.health?.warnings
+        let cause = warnings?.first { $0.code == AgentFailure.kubeletPortCode }.map { "\($0.message); " } ?? ""
         let message =
-            "the API server cannot reach the kubelet of \"\(node)\", so kubectl logs and exec fail there: \(reason); "
+            "the API server cannot reach the kubelet of \"\(node)\", so kubectl logs and exec fail there: \(reason); \(cause)"
             + remedy(for: reason, on: "that machine")
         return .init(kind: "Node", name: node, message: message, unreadyNode: node)
     }

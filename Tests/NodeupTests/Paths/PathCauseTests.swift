@@ -25,9 +25,14 @@ import Testing
             [6:360] -A ts-input -s 100.64.0.0/10 ! -i tailscale0 -j DROP
             COMMIT
             """
-        let chains = ["ip filter", "inet site"].map { FilterChain(table: $0, name: "f", hook: .forward, drops: true) }
+        let chains = ["ip filter", "inet site"].map {
+            FilterChain(table: $0, name: "FORWARD", hook: .forward, drops: true)
+        }
         var causes = causes(["iptables-save": saved], chains: chains)
-        #expect(await causes.filters(at: [.forward])?.sign == "the chain f of nftables' table inet site has the policy drop")
+        #expect(
+            await causes.filters(at: [.forward])?.sign
+                == "the chain FORWARD of nftables' table inet site has the policy drop"
+        )
         #expect(
             await causes.filters(at: [.input])?.sign
                 == "iptables has dropped packets by the rule -A ts-input -s 100.64.0.0/10 ! -i tailscale0 -j DROP;"
@@ -36,11 +41,12 @@ import Testing
     }
 
     @Test(arguments: [true, false]) func aRouteIntoANodesRangeCountsIfItWins(wins: Bool) async throws {
-        let routes = PodRoutes(ProbedCluster.table(of: 2), of: "nodes-0")
+        let routes = PodRoutes(ProbingMachines.table(of: 2), of: "nodes-0")
         let range = try #require(routes.own)
         var causes = causes([
             "ip -4 route show": "100.96.1.0/24 via 10.0.0.1 dev eth0 proto 87 \n100.96.1.0/25 dev lan0 proto kernel \n",
-            "ip route get 100.96.1.2 ": "100.96.1.2 from 100.96.0.254 \(wins ? "dev lan0" : "via 10.0.0.1 dev eth0") \n",
+            "ip route get 100.96.1.2 ":
+                "100.96.1.2 from 100.96.0.254 \(wins ? "dev lan0" : "via 10.0.0.1 dev eth0") \n",
         ])
         let place = ProbePlace(range: range, address: try #require(range.lastUsable), mtu: 1500)
         let stray = await causes.strayRoute(among: routes, from: place)

@@ -54,7 +54,8 @@ package struct FollowProgress: Sendable {
                 role: machine.role.rawValue,
                 generation: report?.runningGeneration,
                 state: report?.phase.rawValue ?? "has not reported",
-                hasFollowed: isConverged && api >= head && wait == nil && report?.faults == [],
+                hasFollowed: isConverged && api >= head && wait == nil
+                    && report?.faults.allSatisfy { $0.code == AgentFailure.pathCode } == true,
                 obstacle: isConverged
                     ? Self.rejection(by: board.report(of: "protokube", on: machine.name), after: report)
                     : rollback ?? disruption ?? disruptions[machine.name],

@@ -34,6 +34,7 @@ extension AgentFailure {
     package static let pathCode = "path-broken"
     /// Packets are lost between this machine and another, and either may be to blame.
     package static let pairCode = "path-broken-between"
+    package static let kubeletPortCode = "kubelet-port-closed"
     package static let copyCode = "two-machines"
     package static let blockedChangeCode = "control-plane-change-blocked"
 

@@ -12,7 +12,7 @@ import SystemPackage
 @testable import Nodeup
 
 /// Machines that probe each other over a network with faults, beside an API server that keeps their Nodes.
-final class ProbedCluster {
+final class ProbingMachines {
     enum Fault: CaseIterable {
         /// Its Node stays ready, as it does for a while.
         case down
@@ -48,7 +48,8 @@ final class ProbedCluster {
                 let name = String(request.url.split(separator: "/").last?.prefix { $0 != "?" } ?? "")
                 if !request.body.isEmpty { state.notices[name] = try JSONValue(parsing: request.body)["metadata"] }
                 let node: JSONValue = [
-                    "metadata": state.notices[name] ?? [:], "status": ["conditions": [["type": "Ready", "status": "True"]]],
+                    "metadata": state.notices[name] ?? [:],
+                    "status": ["conditions": [["type": "Ready", "status": "True"]]],
                 ]
                 return HTTPResponse(status: 200, body: try node.encoded())
             }
@@ -61,7 +62,9 @@ final class ProbedCluster {
         let index: Int
         let world: World
 
-        private static func address(of index: Int) -> IPv4Address { IPv4Address(number: 0x6460_00FE + UInt32(index) << 8) }
+        private static func address(of index: Int) -> IPv4Address {
+            IPv4Address(number: 0x6460_00FE + UInt32(index) << 8)
+        }
 
         func attach(in range: IPv4CIDR) -> ProbePlace {
             ProbePlace(range: range, address: Self.address(of: index), mtu: 1500)
@@ -69,8 +72,12 @@ final class ProbedCluster {
 
         func send(_ packet: ProbePacket, to destination: IPv4Address) {
             world.state.withLock { state in
+                if packet == .kubelet {
+                    state.arrived[index, default: []].insert(.answer(to: packet, from: destination))
+                }
+                guard packet != .kubelet else { return }
                 let other = Int(destination.number >> 8 & 0xFF)
-                let isService = packet == .connection(port: 443)
+                let isService = packet == .service
                 let ends = isService ? [state.faults[index]] : [state.faults[index], state.faults[other]]
                 let isLost =
                     switch packet {
@@ -92,7 +99,9 @@ final class ProbedCluster {
         }
 
         func knockFromMachine() {
-            world.state.withLock { _ = $0.arrived[index, default: []].insert(.answer(to: .knock, from: Self.address(of: index))) }
+            world.state.withLock {
+                _ = $0.arrived[index, default: []].insert(.answer(to: .knock, from: Self.address(of: index)))
+            }
         }
 
         func receive() -> Set<Sighting>? { world.state.withLock { $0.arrived.removeValue(forKey: index) ?? [] } }
@@ -103,7 +112,9 @@ final class ProbedCluster {
         func result(of command: Command) -> CommandResult {
             guard command.arguments.starts(with: ["route", "get"]) else { return CommandResult() }
             let target = command.arguments[2]
-            return CommandResult(output: Array("\(target) via 10.0.0.\(target.split(separator: ".")[2]) dev eth0\n".utf8))
+            return CommandResult(
+                output: Array("\(target) via 10.0.0.\(target.split(separator: ".")[2]) dev eth0\n".utf8)
+            )
         }
     }
 
@@ -120,7 +131,8 @@ final class ProbedCluster {
         let nodes = (0..<count).map { index -> JSONValue in
             let address: JSONValue = ["type": "InternalIP", "address": "10.0.\(index / 256).\(index % 256)"]
             return [
-                "metadata": ["name": "nodes-\(index)"], "spec": ["podCIDR": "100.\(96 + index / 256).\(index % 256).0/24"],
+                "metadata": ["name": "nodes-\(index)"],
+                "spec": ["podCIDR": "100.\(96 + index / 256).\(index % 256).0/24"],
                 "status": ["addresses": [address]],
             ]
         }
@@ -145,7 +157,8 @@ final class ProbedCluster {
 
     /// A machine that comes back has a new agent.
     func set(_ fault: Fault?, on index: Int) {
-        if world.state.withLock({ exchange(&$0.faults[index], with: fault) }) == .down { runs[index] = start(index) }
+        let former = world.state.withLock { exchange(&$0.faults[index], with: fault) }
+        if [.down, .olderAgents].contains(former) { runs[index] = start(index) }
     }
 
     func pass(seconds: Int) async throws {
