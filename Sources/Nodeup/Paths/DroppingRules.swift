@@ -37,10 +37,13 @@ struct DroppingRules {
             guard seen.insert(chain).inserted else { continue }
             let place = chain.table == "filter" ? "" : " -t \(chain.table)"
             for rule in rules[chain] ?? [] {
-                guard let target = rule.split(separator: " ").drop(while: { $0 != "-j" && $0 != "-g" }).dropFirst().first
+                guard
+                    let target = rule.split(separator: " ").drop(while: { $0 != "-j" && $0 != "-g" }).dropFirst().first
                 else { continue }
                 if ["DROP", "REJECT"].contains(target) {
-                    found.append("iptables\(place) has dropped packets by the rule -A \(chain.name) \(rule.prefix(160))")
+                    found.append(
+                        "iptables\(place) has dropped packets by the rule -A \(chain.name) \(rule.prefix(160))"
+                    )
                 }
                 pending.append(Chain(table: chain.table, name: target))
             }

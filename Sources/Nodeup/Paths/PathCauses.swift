@@ -149,7 +149,8 @@ struct PathCauses {
         guard !(route + " ").contains(" \(way) ") else { return nil }
         return Cause(
             sign: result.code == 0
-                ? "the route that wins is \(route), and not one \(way)" : "ip route get \(query[0]) says \(route)",
+                ? "the route that wins is \(route), and not one \(way)"
+                : "no route leads to \(query[0]), as with one of the type blackhole (\(route))",
             remedy: "keep other links, routes and rules away from \(inputs.config.network.podCIDR); see ip rule and"
                 + " ip route show table all"
         )

@@ -69,7 +69,7 @@ struct PathVerdict {
         if let age = seen.kubeletLost, age >= PathBlame.grace, let cause = await causes.filters(at: [.input]) {
             let failure = Failure(
                 .transient,
-                code: "kubelet-port-closed",
+                code: AgentFailure.kubeletPortCode,
                 "its pods do not reach kubelet's port 10250; \(cause.sign)",
                 hint: "admit that port from the control plane, and from pods such as those of metrics-server"
             )
@@ -78,11 +78,16 @@ struct PathVerdict {
         if let stray = await causes.strayRoute(among: seen.routes, from: seen.place) {
             findings.append(finding(.fault, Subject.routes, "it does not reach all pods of \(stray.node)", stray.cause))
         }
+        var large: [PeerPath] = []
         for path in seen.blame.lasting {
-            var cause = await causes.route(to: path, from: seen.place)
-            if cause == nil, case .packets = path.loss { cause = await causes.smallLink(for: seen.place) }
-            guard let cause else { continue }
-            findings.append(finding(.fault, Subject.peer(path.peer.node), Self.words(for: [path]), cause))
+            if let cause = await causes.route(to: path, from: seen.place) {
+                findings.append(finding(.fault, Subject.peer(path.peer.node), Self.words(for: [path]), cause))
+            } else if case .packets = path.loss {
+                large.append(path)
+            }
+        }
+        if !large.isEmpty, let cause = await causes.smallLink(for: seen.place) {
+            findings.append(finding(.fault, Subject.peers, Self.words(for: large), cause))
         }
         if case .lost(_, let isLasting) = seen.services {
             let loss = "its pods do not reach the API's Service at \(inputs.config.network.apiServiceAddress)"
@@ -99,14 +104,20 @@ struct PathVerdict {
         func unnamed(_ paths: [PeerPath]) -> [PeerPath] { paths.filter { !named.contains(Subject.peer($0.peer.node)) } }
         var findings: [Finding] = []
         let own = unnamed(seen.blame.own + (isAtFault ? seen.blame.shared : []))
-        if !own.isEmpty {
+        if !own.isEmpty, !named.contains(Subject.peers) {
             findings.append(finding(.fault, Subject.peers, Self.words(for: own), await cause(of: own, at: seen.place)))
         }
         for path in isAtFault ? [] : seen.blame.shared {
             let pair = [inputs.boot.instance, path.peer.node].sorted().joined(separator: " and ")
-            let loss = "\(pair) do not reach each other, and either may be the cause: \(Self.words(for: [path]))"
-            let cause = await cause(of: [path], at: seen.place)
-            findings.append(finding(.shared, Subject.peer(path.peer.node), loss, cause))
+            let subject = Subject.peer(path.peer.node)
+            let loss = finding(.shared, subject, Self.words(for: [path]), await cause(of: [path], at: seen.place))
+                .failure
+            let failure = AgentFailure(
+                code: AgentFailure.pairCode,
+                message: "\(pair) lose packets to each other, and either may be the cause: \(loss.message)",
+                hint: loss.hint
+            )
+            findings.append(Finding(state: .shared, subject: subject, failure: failure))
         }
         let state: Finding.State = seen.paths.contains(where: \.works) ? .suspected : .pending
         return findings
@@ -140,10 +151,7 @@ struct PathVerdict {
         let passage = inputs.config.facts.podRouting == .tunnel ? "UDP port 8472" : "the pods' addresses"
         let message = loss + (cause.map { "; \($0.sign)" } ?? "")
         let hint = cause?.remedy ?? check ?? "check its firewall, and that the network lets \(passage) pass"
-        let failure =
-            state == .shared
-            ? Failure(.transient, code: "path-broken-between", message, hint: hint)
-            : Failure(.transient, code: "path-broken", message, hint: hint)
-        return Finding(state: state, subject: subject, failure: AgentFailure(failure))
+        let failure = AgentFailure(code: AgentFailure.pathCode, message: message, hint: hint)
+        return Finding(state: state, subject: subject, failure: failure)
     }
 }

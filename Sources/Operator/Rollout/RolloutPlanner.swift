@@ -232,7 +232,7 @@ package struct RolloutPlanner {
         machine.needsUpdate =
             change.cost > .nothing || record?.turns[name] != nil || !isCurrent
             || report?.failure?.code == TrialCode.waiting
-            || report?.faults.first != nil
+            || report?.faults.contains { $0.code != AgentFailure.pathCode } == true
             || nodes?[name].map(NodeDrain.isCordonedForUpdate) == true
         machine.skipsWaves = target.isUrgent && machine.role == .node
         return machine

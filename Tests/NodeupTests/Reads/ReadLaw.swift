@@ -59,7 +59,8 @@ struct ReadLaw {
             if try await world.contents(ignoring: ignored) == expected { continue }
             #expect(isReported, label)
             _ = await outcome(in: world)
-            #expect(try await world.contents(ignoring: ignored).symmetricDifference(expected).sorted() == [], label)
+            let difference = try await world.contents(ignoring: ignored).symmetricDifference(expected)
+            #expect(difference.isEmpty, "\(label): \(difference.sorted().map { $0.prefix(200) })")
         }
     }
 
