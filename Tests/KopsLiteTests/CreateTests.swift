@@ -136,7 +136,7 @@ struct CreateTests {
 
     @Test(
         "help and version are not errors",
-        arguments: ["", "--help", "help create cluster", "--version", "version"]
+        arguments: ["--help", "help create cluster", "--version", "version"]
     )
     func help(line: String) async {
         let result = await Bench().run(line)

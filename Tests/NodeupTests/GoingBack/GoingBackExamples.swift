@@ -84,6 +84,7 @@ enum GoingBackExamples {
         "labels": config { $0.nodeLabels["team"] = "blue" },
         "all-labels": config { $0.nodeLabels["node-role.kubernetes.io/edge"] = "" },
         "kubelet-flags": config { $0.flags["kubelet"]?["max-pods"] = "50" },
+        "worker-memory": config { $0.reservesMemory = true },
         "kubelet-configuration": config { $0.kubeletConfiguration = ["shutdownGracePeriod": "30s"] },
         "kubelet-files": config { $0.files?.append(file("/srv/kubelet")) },
         "dns-address": config { $0.network.dnsAddress = "100.64.0.11" },

@@ -35,6 +35,7 @@ actor RunningMachine: CommandRunner, HTTPClient {
         inputs = fixture.inputs
         clock.advance(by: .seconds(1000))
         let pem = try Self.pair()
+        let paths = try Self.pathReport()
         let plugins = try await node.resolve(NodePaths.cniBinaries)
         let arguments = try NodeRequirements(inputs).kubeletArguments
         await node.change { machine in
@@ -43,23 +44,27 @@ actor RunningMachine: CommandRunner, HTTPClient {
             for path in [Self.certificate, NodePaths.authority, NodePaths.spareCertificate] {
                 machine.put(pem, at: path)
             }
-            machine.putDirectory("/run/kopslite")
+            machine.put(paths, at: PathReport.path)
             for name in ["bridge", "host-local", "loopback", "portmap"] {
                 for folder in [plugins, NodePaths.cniBinaries] {
                     machine.files[folder.appending(name)] = machine.files[NodePaths.authority]
                 }
             }
         }
-        try await report(paths: [])
     }
 
-    /// Has `nodeup network` report some findings from now on, and all other paths as working.
-    nonisolated func report(paths findings: [PathReport.Finding]) async throws {
+    /// A report of `nodeup network` that never gets old, in which all other paths work.
+    static func pathReport(_ findings: [PathReport.Finding] = []) throws -> String {
         let subjects = [PathReport.Subject.ownPods, PathReport.Subject.services, PathReport.Subject.peer("nodes-2")]
         let working = subjects.filter { subject in !findings.contains { $0.subject == subject } }
         let always = Duration.seconds(1_000_000)
         let report = PathReport(written: always, proven: always, working: working, findings: findings)
-        try await node.write(note: report, to: PathReport.path)
+        return String(decoding: try JSONEncoder().encode(report), as: UTF8.self)
+    }
+
+    func report(paths findings: [PathReport.Finding]) async throws {
+        let text = try Self.pathReport(findings)
+        await node.change { $0.put(text, at: PathReport.path) }
     }
 
     static func pair() throws -> String {

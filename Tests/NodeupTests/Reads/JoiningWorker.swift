@@ -76,7 +76,9 @@ struct JoiningWorker {
         try #require(try await run(in: world) == nil)
         let plugins = try await world.node.resolve(NodePaths.cniBinaries)
         try await Self.startKubelet(with: #require(try await SealedInputs.read(from: world.node)), on: world.node)
+        let paths = try RunningMachine.pathReport()
         await world.node.change { [identity] machine in
+            machine.put(paths, at: PathReport.path)
             for path in [RunningMachine.certificate, NodePaths.spareCertificate] { machine.put(identity, at: path) }
             for name in ["bridge", "host-local", "loopback", "portmap"] { machine.put("", at: plugins.appending(name)) }
         }

@@ -17,7 +17,7 @@ struct CutOffMachineTests {
         ]
         if state == "unhealthy" {
             var status = AgentStatus.sample("nodes-1", .converged)
-            status.health = HealthReport(.failed, reasons: [AgentFailure(code: "path-pods", message: "lost")])
+            status.health = HealthReport(.failed, reasons: [AgentFailure(code: AgentFailure.pathCode, message: "lost")])
             try await bench.report(status)
         }
         #expect(await bench.run(Self.watch).exited(1).notes.contains("converged: nodes-1 (\(state): "))

@@ -137,11 +137,14 @@ struct KubeletReachTests {
     @Test func aBrokenPathHoldsUpNoChange() async throws {
         let bench = try await site(hidden: ["nodes-2"])
         var status = AgentStatus.sample("nodes-1", .converged)
-        status.health = HealthReport(.failed, reasons: [AgentFailure(code: "path-pods", message: "packets are lost")])
+        status.health = HealthReport(
+            .failed,
+            reasons: [AgentFailure(code: AgentFailure.pathCode, message: "packets are lost")]
+        )
         try await bench.report(status)
         #expect(try await Set(report(bench).problems.map(\.name)).isSuperset(of: ["nodes-1", "nodes-2"]))
         let found = try await report(bench, judgesPaths: false)
-        #expect(found.isValid && found.warnings.contains { $0.message.contains("[path-pods]") })
+        #expect(found.isValid && found.warnings.contains { $0.message.contains("[path-broken]") })
     }
 
     @Test func aCordonIsAWarning() async throws {
