@@ -35,7 +35,7 @@ struct DNSSandboxes {
     private func newestContainers() async throws -> [String: String] {
         var newest: [String: (id: String, restarts: Int)] = [:]
         for name in try await node.list(Self.links) {
-            let parts = name.legible.split(separator: "_")
+            let parts = name.text?.split(separator: "_") ?? []
             guard parts.count == 3, parts[1] == "kube-system", let dash = parts[2].lastIndex(of: "-"),
                 Self.containers.contains(String(parts[2][..<dash])),
                 let log = try await node.target(of: Self.links.appending(name)),

@@ -27,7 +27,7 @@ struct PodBridge {
         let links = FilePath("/sys/class/net")
         var found: Set<Int> = []
         for port in try await node.list(links.appending("\(CNIConfiguration.bridge)/brif"))
-        where port.legible != ProbePort.link {
+        where port != ByteString(ProbePort.link) {
             // The pod may just have gone.
             guard let text = try await node.table(links.appending(port).appending("mtu")).first?.first else { continue }
             if let mtu = Int(text) { found.insert(mtu) }

@@ -129,7 +129,7 @@ struct ProbePort: ProbeLink {
             return place.address
         }
         let candidates = (2..<max(2, Int(range.count) - 1)).reversed().lazy.compactMap(range.address)
-        let taken = Set(try await node.list(leases).compactMap { IPv4Address($0.legible) })
+        let taken = Set(try await node.list(leases).compactMap { $0.text.flatMap(IPv4Address.init) })
         for address in candidates where taken.contains(address) {
             if try await node.readIfPresent(path(of: address)) == holder { return address }
         }

@@ -203,7 +203,7 @@ final class RolloutWatch {
         }
     }
 
-    /// A broken path holds up only drains. If the change has broken it, the machine goes back and reports that.
+    /// A broken path holds up only drains, since a machine goes back and reports that if the change has broken it.
     func fault(in report: AgentStatus) -> AgentFailure? {
         if undrained.contains(report.instance) { return report.faults.first { $0.code != AgentFailure.pathCode } }
         return report.faults.first ?? report.health?.warnings.first { $0.code == AgentFailure.pairCode }

@@ -10,7 +10,9 @@ import StateStore
 /// Such machines often run Tailscale, which drops what comes from kops' range by any other link. The choice is written
 /// into the spec, as `create cluster` does in every cloud, so that a stored spec without one still means kops' range.
 package enum DefaultRange {
-    /// Each has room for 1,024 machines. The first ones are away from the defaults of routers, VPNs and container tools.
+    /// Each has room for 1,024 machines.
+    ///
+    /// The first ones are away from the defaults of routers, VPNs and container tools.
     private static let candidates: [IPv4CIDR] =
         [176, 184, 216, 224, 160, 152].compactMap { IPv4CIDR("10.\($0).0.0/13") }
         + [IPv4CIDR("172.24.0.0/13")].compactMap(\.self)

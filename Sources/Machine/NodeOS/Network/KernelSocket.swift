@@ -7,8 +7,15 @@ package import SystemPackage
 ///
 /// - Source: raw(7), netlink(7).
 package final class KernelSocket: Sendable {
-    package enum Transport: UInt8, CaseIterable, Sendable { case icmp = 1, tcp = 6, udp = 17 }
-    package enum Netlink: Int32 { case route = 0, netfilter = 12 }
+    package enum Transport: UInt8, CaseIterable, Sendable {
+        case icmp = 1
+        case tcp = 6
+        case udp = 17
+    }
+    package enum Netlink: Int32 {
+        case route = 0
+        case netfilter = 12
+    }
 
     let descriptor: Int32
 

@@ -40,7 +40,7 @@ package struct NetworkNamespace: Sendable {
         guard result > 0 else { throw result == 0 ? .socketNotConnected : Errno(rawValue: -result) }
     }
 
-    /// The one that systemd has passed to this process; `nil` if there is none. It can be taken only once.
+    /// The one that systemd has passed to this process; `nil` if there is none, or it has been taken.
     package static func take() throws(Errno) -> Self? {
         var passed: [Int32: KernelSocket] = [:]
         for offset in 0..<max(0, sd_listen_fds(1)) {
@@ -67,10 +67,13 @@ package struct NetworkNamespace: Sendable {
         gateway: IPv4Address
     ) throws(Errno) {
         // ifinfomsg: family, type, index, flags, and which of these to change. IFF_UP is 1.
-        func link(index: UInt32, flags: UInt32) -> [UInt8] { [0, 0, 0, 0] + index.native + flags.native + flags.native }
+        func link(index: UInt32, flags: UInt32) -> [UInt8] {
+            [0, 0, 0, 0] + index.native + flags.native + flags.native
+        }
         let size = UInt32(mtu).native
         // IFLA_ADDRESS is 1, IFNAME 3, MTU 4, LINKINFO 18 and NET_NS_PID 19.
-        let peer = link(index: 0, flags: 0) + NetlinkMessage.encode([3: outer.utf8 + [0], 4: size, 19: getpid().native])
+        let peer =
+            link(index: 0, flags: 0) + NetlinkMessage.encode([3: outer.utf8 + [0], 4: size, 19: getpid().native])
         let kind = NetlinkMessage.encode([1: Array("veth".utf8), 2: NetlinkMessage.encode([1: peer])])
         let newLink = NetlinkMessage(
             type: 16,
