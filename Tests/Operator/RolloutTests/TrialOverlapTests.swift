@@ -57,7 +57,7 @@ import Testing
 
     @Test func aMachineThatDoesNotForwardHoldsUpTheNextDrain() async throws {
         let (world, line) = try await scene(.drain, Fleet.Trials(cutOff: ["nodes-1"]))
-        let result = await world.bench.run(line)
+        let result = await world.run(line)
         #expect(result.code == 1 && result.text.contains("nodes-1 does not work: [path-broken]"), "\(result.text)")
         #expect(await world.fleet.log.allSatisfy { !$0.contains("nodes-2") })
     }
