@@ -61,9 +61,12 @@ struct PathCauses {
     }
 
     /// A route into a node's range that wins over ours; the probes would miss one that leaves out their own addresses.
-    mutating func strayRoute(among routes: PodRoutes, from place: ProbePlace) async -> (node: String, cause: Cause)? {
+    mutating func strayRoute(
+        among routes: PodRoutes,
+        from place: ProbePlace
+    ) async throws -> (node: String, cause: Cause)? {
         if strays.map({ now >= $0.expiry }) ?? true {
-            let found = await listStrays().lazy.compactMap { route in
+            let found = try await listStrays().lazy.compactMap { route in
                 routes.entries.first { $0.range.overlaps(route) }.map { entry in
                     let common = route.prefix > entry.range.prefix ? route : entry.range
                     return Stray(address: common.address(at: 2) ?? common.base, entry: entry)
@@ -157,14 +160,13 @@ struct PathCauses {
     }
 
     /// The routes among the pods' addresses that are not ours.
-    private func listStrays() async -> [IPv4CIDR] {
+    private func listStrays() async throws -> [IPv4CIDR] {
         let pods = inputs.config.network.podCIDR
-        let listing = await forHint {
-            try await runner.output("ip", "-4", "route", "show", "table", "all", "root", pods)
-        }
+        let arguments = ["-4", "route", "show", "table", "all", "root", pods]
+        let listing = try await runner.run(Command("ip", arguments, outputLimit: 256 << 20))
         let marks = ["proto \(PodNetwork.routeProtocol)", "dev \(CNIConfiguration.bridge)", "dev \(PodTunnel.link)"]
         let ours = marks.map { Array(" \($0) ".utf8) }
-        return (listing?.utf8.split(separator: UInt8(ascii: "\n")) ?? []).compactMap { line in
+        return listing.utf8.split(separator: UInt8(ascii: "\n")).compactMap { line in
             guard !ours.contains(where: { line.firstRange(of: $0) != nil }) else { return nil }
             let words = String(decoding: line, as: UTF8.self).split(separator: " ").prefix(2)
             return words.lazy.compactMap { IPv4CIDR($0.contains("/") ? String($0) : "\($0)/32") }.first

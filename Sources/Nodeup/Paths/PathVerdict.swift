@@ -75,8 +75,21 @@ struct PathVerdict {
             )
             findings.append(Finding(state: .warning, subject: "kubelet's port", failure: AgentFailure(failure)))
         }
-        if let stray = await causes.strayRoute(among: seen.routes, from: seen.place) {
-            findings.append(finding(.fault, Subject.routes, "it does not reach all pods of \(stray.node)", stray.cause))
+        do {
+            if let stray = try await causes.strayRoute(among: seen.routes, from: seen.place) {
+                findings.append(
+                    finding(.fault, Subject.routes, "it does not reach all pods of \(stray.node)", stray.cause)
+                )
+            }
+        } catch {
+            let failure = Failure(
+                .transient,
+                code: "probe-unavailable",
+                "nodeup cannot list the routes to pods",
+                hint: "see whether ip route show table all works on it",
+                cause: error
+            )
+            findings.append(Finding(state: .warning, subject: Subject.routes, failure: AgentFailure(failure)))
         }
         var large: [PeerPath] = []
         for path in seen.blame.lasting {

@@ -49,8 +49,16 @@ import Testing
                 "100.96.1.2 from 100.96.0.254 \(wins ? "dev lan0" : "via 10.0.0.1 dev eth0") \n",
         ])
         let place = ProbePlace(range: range, address: try #require(range.lastUsable), mtu: 1500)
-        let stray = await causes.strayRoute(among: routes, from: place)
+        let stray = try await causes.strayRoute(among: routes, from: place)
         #expect(stray?.node == (wins ? "nodes-1" : nil) && (stray?.cause.sign.contains("dev lan0") == true) == wins)
+    }
+
+    @Test func routesThatCannotBeListedAreNotAbsent() async throws {
+        let routes = PodRoutes(ProbingMachines.table(of: 2), of: "nodes-0")
+        let range = try #require(routes.own)
+        let place = ProbePlace(range: range, address: try #require(range.lastUsable), mtu: 1500)
+        var causes = causes(["ip -4 route show": nil])
+        await #expect(throws: Failure.self) { try await causes.strayRoute(among: routes, from: place) }
     }
 
     @Test func aRefusalIsNoAnswerAndNoPacketIsTooShort() {
