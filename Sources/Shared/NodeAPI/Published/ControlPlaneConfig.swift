@@ -24,6 +24,8 @@ public struct ControlPlaneConfig: Codable, Sendable, Equatable {
     public var terminationQueue: String?
     /// Whether the cluster has begun with groups that keep machines with local claims in their zones; `nil` means no.
     package var pinsLocalClaims: Bool?
+    /// Whether protokube resolves NetworkPolicies for the machines; `nil` means no.
+    package var publishesPolicies: Bool?
     /// How the machines that the cloud takes away are treated; `nil` for the defaults.
     package var termination: TerminationSettings?
     /// Further variables of the components' containers, by component; `nil` if there are none.

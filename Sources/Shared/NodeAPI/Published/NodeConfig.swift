@@ -112,6 +112,8 @@ public struct NodeConfig: Codable, Sendable, Equatable {
     package var reservesMemory: Bool?
     /// Whether LoadBalancers get the nodes' addresses; `nil` means no.
     package var hasNodeBalancer: Bool?
+    /// Whether the machine enforces the NetworkPolicies that control planes publish; `nil` means no.
+    package var enforcesPolicies: Bool?
     /// The nodeup that the machines should run, by architecture; `nil` in generations of older releases.
     package var nodeup: [String: Asset]?
     /// The group's limit for restarts in place, as a ``MachineCount``; `nil` if it has none.
