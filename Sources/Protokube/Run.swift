@@ -192,6 +192,7 @@ extension Run {
         }
         return [
             RoutesStep(nodeState: nodeState, publisher: watches.routes),
+            PoliciesStep(nodeState: nodeState, watches: watches),
             ServingCertificatesStep(
                 client: { try await api.client() },
                 requests: { try await watches.requests.all() },

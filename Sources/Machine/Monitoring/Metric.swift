@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// A gauge that an agent offers to Prometheus; the raw value is its name without the prefix.
+/// What an agent offers to Prometheus; the raw value is its name without the prefix.
 package enum Metric: String, CaseIterable, Sendable {
     case machine = "machine_info"
     case nodeupHeartbeat = "nodeup_heartbeat_timestamp_seconds"
@@ -13,6 +13,7 @@ package enum Metric: String, CaseIterable, Sendable {
     case rebootRequired = "reboot_required"
     case certificateExpiry = "certificate_expiry_timestamp_seconds"
     case certificateOverdue = "certificate_renewal_overdue"
+    case policyDrops = "policy_dropped_packets_total"
     case protokubeHeartbeat = "protokube_heartbeat_timestamp_seconds"
     case stepFailing = "protokube_step_failing"
     case memberUp = "etcd_member_up"
@@ -34,12 +35,15 @@ package enum Metric: String, CaseIterable, Sendable {
 
     package var name: String { "kopslite_\(rawValue)" }
 
+    package var type: String { rawValue.hasSuffix("_total") ? "counter" : "gauge" }
+
     /// The names of its labels, besides `machine`.
     package var labels: [String] {
         switch self {
         case .machine: ["instance_group", "role"]
         case .problem: ["kind", "code"]
         case .certificateExpiry, .certificateOverdue: ["path"]
+        case .policyDrops: ["direction"]
         case .stepFailing: ["step", "code"]
         case .memberUp: ["etcd_cluster", "member"]
         case .quorum, .volumeSize, .volumeFree, .volumeRequired, .databaseUsed, .quota, .lastBackup, .lastProvenBackup,
@@ -65,6 +69,7 @@ package enum Metric: String, CaseIterable, Sendable {
         case .rebootRequired: "Whether the machine needs a reboot."
         case .certificateExpiry: "When the certificate expires."
         case .certificateOverdue: "Whether renewal is overdue."
+        case .policyDrops: "Packets that NetworkPolicies have dropped."
         case .protokubeHeartbeat: "When protokube last reported."
         case .stepFailing: "Present while a step fails."
         case .memberUp: "Whether the member serves."

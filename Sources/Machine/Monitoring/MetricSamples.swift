@@ -32,7 +32,7 @@ package struct MetricSamples: Sendable {
         var lines: [String] = []
         for metric in Metric.allCases {
             guard let series = values[metric] else { continue }
-            lines += ["# HELP \(metric.name) \(metric.help)\n", "# TYPE \(metric.name) gauge\n"]
+            lines += ["# HELP \(metric.name) \(metric.help)\n", "# TYPE \(metric.name) \(metric.type)\n"]
             lines += series.map { labels, value in
                 let pairs = zip(["machine"] + metric.labels, [machine] + labels).map { "\($0)=\"\(Self.escaped($1))\"" }
                 let number = Int64(exactly: value).map { "\($0)" } ?? "\(value)"

@@ -11,9 +11,13 @@ package enum CNIConfiguration {
     /// host-local's leases: a file for each address, which starts with the ID of the pod's sandbox.
     package static let leases: FilePath = "/var/lib/cni/networks/kopslite"
     package static let path = NodePaths.cniConfiguration.appending("10-kopslite.conflist")
+    /// The plugin that isolates a new pod, and the folder that it shares with `nodeup network`.
+    package static let policyPlugin = "kopslite-policies"
+    package static let policyFolder: FilePath = "/run/kopslite/policies"
 
     /// The file for a node whose pods have these addresses.
-    package static func file(for podCIDR: IPv4CIDR, mtu: Int? = nil) throws -> FileTask {
+    package static func file(for podCIDR: IPv4CIDR, mtu: Int? = nil, enforcesPolicies: Bool = false) throws -> FileTask
+    {
         let addresses: JSONValue = [
             "type": "host-local", "ranges": [[["subnet": .string("\(podCIDR)")]]], "routes": [["dst": "0.0.0.0/0"]],
         ]
@@ -22,7 +26,8 @@ package enum CNIConfiguration {
         ]
         if let mtu { bridge["mtu"] = .int(mtu) }
         let ports: JSONValue = ["type": "portmap", "capabilities": ["portMappings": true]]
-        let document: JSONValue = ["cniVersion": "0.4.0", "name": "kopslite", "plugins": [bridge, ports]]
+        let plugins = [bridge, ports] + (enforcesPolicies ? [["type": .string(policyPlugin)]] : [])
+        let document: JSONValue = ["cniVersion": "0.4.0", "name": "kopslite", "plugins": .array(plugins)]
         return FileTask(path, content: .bytes(try document.encoded()), attributes: Attributes(mode: 0o600))
     }
 }

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
+import Core
+import FoundationEssentials
 import HTTP
 import NodeAPI
 import NodeBuilders
@@ -16,10 +18,13 @@ struct NetworkCommand: AsyncParsableCommand {
 
     /// The unit's first step, which alone has the privilege for it.
     @Flag(help: .hidden) var makeNamespace = false
+    /// The call of the CNI plugin.
+    @Flag(help: .hidden) var addPod = false
 
     func run() async throws {
         if makeNamespace { return try await NetworkNamespace.make().store() }
         let node = LiveNode()
+        if addPod { return try await Self.addPod(on: node) }
         let namespace = try NetworkNamespace.take()
         while true {
             let inputs = try await SealedInputs.required(on: node, by: "network", for: "there are no pods to connect")
@@ -35,6 +40,25 @@ struct NetworkCommand: AsyncParsableCommand {
         }
     }
 
+    private static func addPod(on node: LiveNode) async throws {
+        let plugin = PolicyPlugin(
+            filter: PolicyFilter(node: node, runner: SubprocessRunner()),
+            clock: ContinuousClock()
+        )
+        let request = try JSONValue(parsing: try FileDescriptor.standardInput.read(beyond: 16 << 20))
+        let result = try await plugin.add(request, environment: ProcessInfo.processInfo.environment)
+        Console.print(String(decoding: try result.encoded(pretty: false), as: UTF8.self))
+    }
+
+    private static func enforcePolicies(of inputs: NodeInputs, on node: LiveNode) async {
+        var run = PolicyRun(of: inputs.boot.instance, filter: PolicyFilter(node: node, runner: SubprocessRunner())) {
+            Console.print($0)
+        }
+        await run.run(enforces: inputs.config.enforcesPolicies == true, on: ContinuousClock()) {
+            try await inputs.apiClient(on: node, http: CurlClient())
+        }
+    }
+
     private static func connect(_ inputs: NodeInputs, on node: LiveNode, probingFrom namespace: NetworkNamespace?) async
     {
         guard inputs.config.network.hasExternalCNI != true else {
@@ -44,6 +68,7 @@ struct NetworkCommand: AsyncParsableCommand {
             Console.print($0)
         }
         let paths = run.paths
+        async let _ = enforcePolicies(of: inputs, on: node)
         async let _ = paths.run(of: inputs, on: node, in: namespace)
         // libcurl would keep using its HTTP/2 connection to an API server that has vanished, so each list has a client.
         await run.run { try await inputs.apiClient(on: node, http: CurlClient()) }
@@ -69,5 +94,6 @@ extension NodeInputs {
         boot == other.boot && config.network == other.config.network && config.facts == other.config.facts
             && config.podMTU == other.config.podMTU && config.containerRuntime == other.config.containerRuntime
             && config.certificateAuthorities == other.config.certificateAuthorities
+            && config.enforcesPolicies == other.config.enforcesPolicies
     }
 }

@@ -10,7 +10,7 @@ import SystemPackage
 ///
 /// - Source: the cache of libcni (`cniCacheV1`), and the plugin `portmap`, whose ADD can be repeated.
 struct PodAttachment: Sendable {
-    private static let cache: FilePath = "/var/lib/cni/results"
+    static let cache: FilePath = "/var/lib/cni/results"
 
     private let entry: JSONValue
     /// The machine's end of the pod's link.

@@ -113,6 +113,7 @@ struct NetworkRun {
         network.linkMTU = try await LinkMTU.of(inputs.boot.address, on: node)
         network.declaredMTU = inputs.config.podMTU
         network.runtime = inputs.config.containerRuntime
+        network.enforcesPolicies = inputs.config.enforcesPolicies == true
         try await network.converge(routes)
     }
 }

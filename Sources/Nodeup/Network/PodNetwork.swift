@@ -23,6 +23,7 @@ struct PodNetwork {
     /// The pods' MTU according to the spec.
     var declaredMTU: Int?
     var runtime = ContainerRuntime.containerd
+    var enforcesPolicies = false
 
     /// Sets up whatever is missing; a node that cannot be reached does not hold up the others.
     func converge(_ routes: PodRoutes) async throws {
@@ -45,7 +46,7 @@ struct PodNetwork {
         // A bridge silently drops what is too large for a pod, so new pods get no more than those that are running.
         let running = try await PodBridge.podMTUs(on: node)
         let mtu = declaredMTU ?? possible.map { running.reduce($0, min) }
-        try await CNIConfiguration.file(for: own, mtu: mtu).converge(on: node)
+        try await CNIConfiguration.file(for: own, mtu: mtu, enforcesPolicies: enforcesPolicies).converge(on: node)
         try await bridge.leaveRanges(besides: own, runtime: runtime, on: node)
         try await route(routes.others)
     }

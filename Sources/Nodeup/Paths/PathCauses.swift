@@ -122,10 +122,11 @@ struct PathCauses {
         )
     }
 
-    /// Those of iptables, whose rules say more, and kube-proxy's.
+    /// Those of iptables, whose rules say more, kube-proxy's, and that of the policies, which isolate no probe.
     private static func isKnown(_ chain: FilterChain) -> Bool {
         let isOfIPTables = ["filter", "mangle", "raw", "security"].contains { chain.table == "ip \($0)" }
-        return chain.table == "ip kube-proxy" || isOfIPTables && chain.name == "\(chain.hook)".uppercased()
+        return ["ip kube-proxy", "inet \(PolicyTable.name)"].contains(chain.table)
+            || isOfIPTables && chain.name == "\(chain.hook)".uppercased()
     }
 
     private func linkMTU() async -> Int? {

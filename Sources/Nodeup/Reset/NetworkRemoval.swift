@@ -20,6 +20,7 @@ struct NetworkRemoval {
             try await runner.succeeds("ip", "address", "delete", "\(address)/32", "dev", "lo")
         }
         try await runner.succeeds("ip", "route", "flush", "proto", PodNetwork.routeProtocol)
+        try await runner.succeeds("nft", "delete", "table", "inet", PolicyTable.name)
         // Pods bring their own iptables, which may use another back end than the machine's.
         for tool in ["iptables-nft", "iptables-legacy", "ip6tables-nft", "ip6tables-legacy"] {
             let script = Self.deletions(in: try await rules(of: tool))

@@ -29,7 +29,9 @@ struct ReservedObjects {
         + ["ctr", "kubeadm", "kubectl", "kubelet", "nodeup", "protokube", "runc"].map {
             NodePaths.binaries.appending($0 as String)
         }
-        + ["bridge", "host-local", "loopback", "portmap"].map { NodePaths.cniBinaries.appending($0 as String) }
+        + ["bridge", "host-local", "loopback", "portmap", CNIConfiguration.policyPlugin].map {
+            NodePaths.cniBinaries.appending($0 as String)
+        }
         + Component.allCases.map { NodePaths.manifests.appending("\($0.rawValue).json") }
 
     /// Others may add files to these.

@@ -5,8 +5,7 @@ import NodeBuilders
 
 /// Keeps the published ``PodRouteTable`` in line with the Nodes, beside the pipeline, which may be busy for seconds.
 ///
-/// Every control plane does so. A shard notes how far its writer had seen the Nodes, so that a machine whose watch
-/// lags behind never takes back what another has written.
+/// Every control plane does so, with ``StampedConfigMaps``.
 struct RoutePublisher: Sendable {
     private let nodes: WatchedObjects
     private let shards: WatchedObjects
@@ -65,52 +64,20 @@ struct RoutePublisher: Sendable {
         let wanted = PodRouteTable(nodes: nodes.objects.values, in: pods).shards
         let names = Set(wanted.keys).union(found.keys).subtracting([PodRouteTable.marker]).sorted()
         let differing = names.filter { wanted[$0] ?? "" != found[$0].map(PodRouteTable.text(of:)) ?? "" }
-        let due = differing.filter { !Self.isAhead(found[$0], of: nodes.version) }
+        let maps = StampedConfigMaps(stamp: Self.stamp, versions: [nodes.version])
+        let due = differing.filter { !maps.isAhead(found[$0]) }
         let isComplete = found[PodRouteTable.marker] != nil
         guard !due.isEmpty || (!isComplete && differing.isEmpty) else { return false }
         let client = try await client()
         do {
-            for name in due {
-                try await write(name, wanted[name] ?? "", from: nodes.version, over: found[name], with: client)
-            }
-            if !isComplete, due == differing {
-                try await write(PodRouteTable.marker, "", from: nodes.version, over: .none, with: client)
+            for name in due + (!isComplete && due == differing ? [PodRouteTable.marker] : []) {
+                let data = JSONValue.object([PodRouteTable.key: .string(wanted[name] ?? "")])
+                let labels = JSONValue.object([PodRouteTable.label: "true"])
+                try await maps.write(name, labels: labels, data: data, over: found[name], with: client)
             }
         } catch let error as KubeError where [404, 409].contains(error.code) {
             // Another machine was faster, which the watch will show, or the add-on has not made the namespace yet.
         }
         return true
-    }
-
-    /// A stamp that is newer than the shard itself comes from another etcd, and says nothing.
-    private static func isAhead(_ shard: JSONValue?, of version: String) -> Bool {
-        let metadata = shard?["metadata"]
-        guard let stamp = metadata?["annotations"]?[stamp]?.string.flatMap({ UInt64($0) }), let seen = UInt64(version),
-            let written = metadata?["resourceVersion"]?.string.flatMap({ UInt64($0) })
-        else { return false }
-        return seen < stamp && stamp <= written
-    }
-
-    private func write(
-        _ name: String,
-        _ text: String,
-        from version: String,
-        over found: JSONValue?,
-        with client: KubeClient
-    ) async throws {
-        var metadata: JSONValue = [
-            "name": .string(name), "labels": .object([PodRouteTable.label: "true"]),
-            "annotations": .object([Self.stamp: .string(version)]),
-        ]
-        metadata["resourceVersion"] = found?["metadata"]?["resourceVersion"]
-        let shard: JSONValue = [
-            "apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata,
-            "data": .object([PodRouteTable.key: .string(text)]),
-        ]
-        if case .none = found {
-            try await client.create(shard, in: PodRouteTable.collection)
-        } else {
-            try await client.replace(shard, at: "\(PodRouteTable.collection)/\(name)")
-        }
     }
 }

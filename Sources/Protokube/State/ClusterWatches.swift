@@ -15,6 +15,7 @@ struct ClusterWatches: Sendable {
     let services: WatchedObjects
     let hostPortPods: WatchedObjects
     let routes: RoutePublisher
+    let policies: PolicyPublisher
 
     /// Among more Nodes than this some always change, and the turns keep to their cadence.
     private static let smallCluster = 100
@@ -73,6 +74,7 @@ struct ClusterWatches: Sendable {
             )
         )
         routes = RoutePublisher(nodes: nodes, client: client)
+        policies = PolicyPublisher(client: client)
     }
 
     private func nodesChanged(waking pipeline: WakeSignal) {
@@ -89,6 +91,7 @@ struct ClusterWatches: Sendable {
             group.addTask { await services.run(on: clock) { pipeline.wake(NodeBalancerStep.name) } }
             group.addTask { await hostPortPods.run(on: clock) }
             group.addTask { await routes.run(on: clock) }
+            group.addTask { await policies.run(on: clock) }
         }
     }
 }

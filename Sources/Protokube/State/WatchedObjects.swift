@@ -10,7 +10,7 @@ struct WatchedObjects: Sendable {
     private let demand = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
 
     /// Short, since a cluster has few control planes and each watches its own API server.
-    private static let backoff = Backoff(first: .milliseconds(250), longest: .seconds(2))
+    static let backoff = Backoff(first: .milliseconds(250), longest: .seconds(2))
 
     init(_ informer: Informer) { self.informer = informer }
 

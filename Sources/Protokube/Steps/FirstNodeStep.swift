@@ -29,7 +29,8 @@ struct FirstNodeStep: Step {
         else { return }
         // First, because kubelet asks the runtime for its network once as soon as it sees the CIDR, and then every 5 s.
         let link = try await LinkMTU.of(inputs.boot.address, on: pods.node)
-        try await CNIConfiguration.file(for: podCIDR, mtu: inputs.config.podMTU ?? link).converge(on: pods.node)
+        let (mtu, enforces) = (inputs.config.podMTU ?? link, inputs.config.enforcesPolicies == true)
+        try await CNIConfiguration.file(for: podCIDR, mtu: mtu, enforcesPolicies: enforces).converge(on: pods.node)
         do {
             let spec: JSONValue = ["podCIDR": .string("\(podCIDR)"), "podCIDRs": [.string("\(podCIDR)")]]
             try await api.change(node: inputs.boot.instance, by: ["spec": spec])

@@ -13,6 +13,8 @@ package final class Informer: Sendable {
         package var objects: [String: JSONValue] = [:]
         /// The resource version up to which all changes are included.
         package var version = ""
+
+        package init() {}
     }
 
     private struct State {

@@ -137,6 +137,12 @@ public struct KubeClient: Sendable {
     @discardableResult
     public func delete(_ object: ObjectReference) async throws -> Bool { try await delete(path(of: object)) }
 
+    /// Deletes an object as it was read; it fails with a conflict if the object has changed since.
+    package func delete(_ object: JSONValue?, at path: String) async throws {
+        let options: JSONValue = ["preconditions": ["resourceVersion": object?["metadata"]?["resourceVersion"] ?? ""]]
+        try Self.check(await send("DELETE", path, options.encoded(), type: "application/json"), "DELETE", path)
+    }
+
     /// The path of an object, such as `/apis/apps/v1/namespaces/kube-system/deployments/dns`.
     public func path(of object: ObjectReference) async throws -> String {
         let resource = try await resource(of: object)

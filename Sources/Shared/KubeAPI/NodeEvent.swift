@@ -24,16 +24,17 @@ extension KubeClient {
         try await record(event, about: node, source: ["component": .string(agent), "host": .string(host)], at: date)
     }
 
-    /// Records a warning about an object of the core group, which has its name, namespace and UID.
+    /// Records a warning about an object, which has its name, namespace and UID.
     package func warn(
         about object: JSONValue,
         kind: String,
+        apiVersion: String = "v1",
         _ reason: String,
         _ message: String,
         from agent: String,
         at date: Date
     ) async throws {
-        var subject: JSONValue = ["apiVersion": "v1", "kind": .string(kind)]
+        var subject: JSONValue = ["apiVersion": .string(apiVersion), "kind": .string(kind)]
         for field in ["name", "namespace", "uid"] { subject[field] = object["metadata"]?[field] }
         let event = NodeEvent(on: "", reason, message, isWarning: true)
         try await record(event, about: subject, source: ["component": .string(agent)], at: date)

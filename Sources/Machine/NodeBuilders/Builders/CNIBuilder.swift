@@ -1,9 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 import NodeAPI
 import NodeTasks
+import SystemPackage
 
 /// The CNI plugins, and the service that configures them unless a pod or the operator does; and the pods' name servers.
 struct CNIBuilder: NodeBuilder {
+    /// Removing a pod does not depend on nodeup.
+    private static let policyPlugin = """
+        #!/bin/sh
+        PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
+        case $CNI_COMMAND in
+        ADD) exec nodeup network --add-pod ;;
+        DEL) exec rm -f "\(CNIConfiguration.policyFolder)/kopslite-$CNI_CONTAINERID-$CNI_IFNAME" ;;
+        VERSION) echo '{"cniVersion": "0.4.0", "supportedVersions": ["0.4.0"]}' ;;
+        esac
+
+        """
+
     /// The plugins, and the directory of their configuration.
     static func plugins(_ context: NodeContext) throws -> [any NodeTask] {
         [
@@ -19,7 +32,12 @@ struct CNIBuilder: NodeBuilder {
     }
 
     func tasks(for context: NodeContext) throws -> [any NodeTask] {
-        let plugins = try Self.plugins(context)
+        var plugins = try Self.plugins(context)
+        if context.config.network.hasExternalCNI != true {
+            // It stays while enforcement is off, since the runtime may still have a configuration that names it.
+            let path = NodePaths.cniBinaries.appending(CNIConfiguration.policyPlugin)
+            plugins.append(Declare.file(path, text: Self.policyPlugin, mode: 0o755, after: plugins.map(\.id)))
+        }
         var resolver: [any NodeTask] = []
         if let text = context.facts.podResolver?.text(for: context.inputs) {
             resolver = [Declare.file(PodResolver.path, text: text)]

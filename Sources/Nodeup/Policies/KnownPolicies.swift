@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+import Core
+import FoundationEssentials
+import KubeAPI
+import NodeBuilders
+import NodeOS
+import SystemPackage
+
+/// What control planes had published for this machine when it last saw the API server.
+struct KnownPolicies: Equatable, Codable, Sendable {
+    /// Exists once they have been read since the boot.
+    static let current = CNIConfiguration.policyFolder.appending("known.json")
+    /// Serves after a boot, while the API server does not answer.
+    static let kept: FilePath = "/var/lib/cni/kopslite-policies-1.json"
+
+    var namespaces: IsolatingNamespaces = [:]
+    var machine = MachinePolicies()
+
+    var isEmpty: Bool { self == Self() }
+
+    /// `nil` if this machine has never read any.
+    static func stored(on node: any NodeReader) async throws -> Self? {
+        for path in [current, kept] {
+            if let bytes = try await node.readIfPresent(path) {
+                return try JSONDecoder().decode(Self.self, from: Data(bytes))
+            }
+        }
+        return nil
+    }
+}
+
+extension KnownPolicies {
+    /// Reads the ConfigMaps, by their names.
+    init(published: [String: JSONValue], for node: String) throws {
+        namespaces = try published[PolicyPublication.namespacesName].map(PolicyPublication.content) ?? [:]
+        machine = try published[PolicyPublication.name(for: node)].map(PolicyPublication.content) ?? MachinePolicies()
+    }
+}
