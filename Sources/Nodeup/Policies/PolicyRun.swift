@@ -80,12 +80,14 @@ struct PolicyRun {
         let isDue = now >= nextLoad
         var isStale = isDue
         if isDue { try await filter.makeFolder() }
-        if let published, isNew || isDue {
+        // What cannot be read or stored leaves the former policies in force.
+        let stored = await Result(awaiting: {
+            guard let published, isNew || isDue else { return }
             applied = published
             let fresh = try KnownPolicies(published: published, for: machine)
             try await filter.node.write(note: fresh, to: KnownPolicies.current)
             (known, isStale) = (fresh, true)
-        }
+        })
         if known?.isEmpty != true {
             var found: [[ByteString]] = []
             for folder in [CNIConfiguration.leases] + LocalPod.records.dropFirst() {
@@ -93,10 +95,11 @@ struct PolicyRun {
             }
             if try await filter.isLost() || found != listings { (listings, isStale) = (found, true) }
         }
-        guard isStale else { return }
+        guard isStale else { return try stored.get() }
         let outcome = await Result(awaiting: { [filter] in try await filter.renew(again: isDue) })
         try await keep()
         try outcome.get()
+        try stored.get()
         guard isDue || isNew else { return }
         try await PolicyFilter.nft(["--version"], with: filter.runner)
         if isDue { nextLoad = now + NetworkRun.driftInterval }

@@ -11,7 +11,7 @@ public enum Tier: String, CaseIterable, Sendable {
     /// Servers that need no root, and suites that run hundreds of commands; `make test`.
     case integration
     /// The areas of `make e2e` that have Swift tests.
-    case addons, aws, etcd, gce, guides, host, store, takeover, tasks, tickets
+    case addons, aws, etcd, gce, guides, host, network, store, takeover, tasks, tickets
     /// What only a release needs; `make soak`.
     case soak
 
