@@ -17,17 +17,19 @@ struct DeferredPackages {
     /// How long the packages wait for a Node that does not become ready.
     static let readinessTimeout = Duration.seconds(300)
 
-    /// Starts the unit in the root slice, beside the pods, since a weight counts only among siblings.
+    /// Starts a unit in the root slice, beside the pods, since a weight counts only among siblings.
     ///
     /// The weight always leaves the unit a share, and the services that packages start do not inherit it.
-    static let start = Command(
-        "systemd-run",
-        [
-            "--quiet", "--unit=\(unit)", "--description=Install the packages that no pod needs", "--slice=-.slice",
-            "--property=CPUWeight=10", "--property=LimitCORE=0", "--property=Restart=on-failure",
-            "--property=RestartSec=5min", "nodeup", "packages",
-        ]
-    )
+    static func start(_ unit: String, installing what: String, _ options: String...) -> Command {
+        Command(
+            "systemd-run",
+            [
+                "--quiet", "--unit=\(unit)", "--description=Install \(what)", "--slice=-.slice",
+                "--property=CPUWeight=10", "--property=LimitCORE=0", "--property=Restart=on-failure",
+                "--property=RestartSec=5min", "nodeup", "packages",
+            ] + options
+        )
+    }
 
     let tasks: [any NodeTask]
     let node: any NodeWriter
@@ -56,7 +58,7 @@ struct DeferredPackages {
     func delegate(with runner: any CommandRunner, waitingUpTo limit: Duration) async throws -> Bool {
         if try await areInstalled() { return true }
         do {
-            try await runner.run(Self.start)
+            try await runner.run(Self.start(Self.unit, installing: "the packages that no pod needs"))
         } catch let failure as Failure {
             Console.error("nodeup: warning: \(Self.unit) does not start: \(failure.chain)")
             return false
@@ -87,6 +89,14 @@ struct DeferredPackages {
             try await clock.sleep(for: .seconds(1))
         }
         if let obstacle { Console.error("nodeup: warning: the packages wait no longer, although \(obstacle)") }
+        return try await Self.install(tasks, on: node, clock: clock)
+    }
+
+    static func install(
+        _ tasks: [any NodeTask],
+        on node: any NodeWriter,
+        clock: any Clock<Duration>
+    ) async throws -> ConvergeReport {
         let graph = try NodeTaskGraph(tasks)
         return try await Baseline.keep(during: tasks, on: node) {
             await graph.converge(on: node, reader: node, options: ConvergeOptions(clock: clock))

@@ -101,6 +101,10 @@ struct NodeRun {
                 throw failure
             }
         }
+        // Whoever has seen a plan gets just its tasks.
+        if request.expected == nil, let config = try await SealedInputs.read(from: node)?.config {
+            await PolicyPackage.request(for: config, on: node, with: SubprocessRunner())
+        }
         if result.failure == nil { try await warmStart?.noteConverged() }
         return result
     }

@@ -69,6 +69,18 @@ import Testing
         #expect(try await slowEffects(baked()).isEmpty)
     }
 
+    @Test(
+        "an image has nftables if the mirror has it, and its first boot does not enable the service",
+        arguments: [false, true]
+    )
+    func nftables(isOffered: Bool) async throws {
+        let node = FakeNode(blank)
+        if isOffered { await node.change { $0.repository["nftables"] = "1" } }
+        for _ in 1...2 { try await bake(node) }
+        let (package, preset) = (try await node.package(named: "nftables"), try await node.status(of: BakeRun.preset))
+        #expect((package != nil) == isOffered && (preset != nil) == isOffered)
+    }
+
     @Test("the sandbox image is pinned once, also if it was imported without that")
     func pinning() async throws {
         let node = FakeNode(blank)

@@ -17,6 +17,7 @@ struct BakeRun {
 
     /// The name under which an image's tasks are recorded.
     static let list = "image"
+    static let preset: FilePath = "/etc/systemd/system-preset/90-kopslite.preset"
     /// What docker generates at its first start, and machines must not share.
     private static let identities: [FilePath] = [NodeFootprint.dockerKey, "/var/lib/docker/engine-id"]
     /// Finds one of etcd's databases: `--etcd-volume` may have put it anywhere, and a reset forgets where.
@@ -57,7 +58,7 @@ struct BakeRun {
     func run(pid: Int32, observer: (any ConvergeObserver)? = nil) async throws -> ConvergeReport {
         let tasks = try image.tasks(on: try await NodeFactsProbe.observe(node))
         try await node.remove(ImageReceipt.path)
-        try await installSerf(pid: pid)
+        try await installOptionalPackages(pid: pid)
         let report = try await ListRun(list: Self.list, tasks: tasks, on: node).converge(pid: pid, observer: observer)
         guard !report.failed else { return report }
         // A snapshot of a running runtime could hold half-written databases.
@@ -69,18 +70,26 @@ struct BakeRun {
         return report
     }
 
-    /// Only clusters with gossip need it, so a mirror may well lack it.
-    private func installSerf(pid: Int32) async throws {
-        let package = PackageTask("serf")
+    /// Not every cluster needs these, so a mirror may well lack them.
+    private func installOptionalPackages(pid: Int32) async throws {
+        let (serf, nftables) = (PackageTask("serf"), PolicyPackage.task)
         // The package starts an agent of its own, as root and without a key.
-        let agent = ServiceTask("serf.service", running: false, enabled: false, after: [package.id])
+        let agent = ServiceTask("serf.service", running: false, enabled: false, after: [serf.id])
+        try await install(serf, with: agent, for: "gossip", pid: pid)
+        guard try await node.package(named: nftables.name) == nil else { return }
+        // At an image's first boot, systemd enables every unit that no preset names; see machine-id(5).
+        let preset = FileTask(Self.preset, contents: "disable nftables.service\n", after: [nftables.id])
+        try await install(nftables, with: preset, for: "NetworkPolicies", pid: pid)
+    }
+
+    private func install(_ package: PackageTask, with other: any NodeTask, for use: String, pid: Int32) async throws {
         let once = ConvergeOptions(retry: RetryPolicy(attempts: 1))
-        let report = try await ListRun(list: "image gossip", tasks: [package, agent], on: node)
+        let report = try await ListRun(list: "image \(use)", tasks: [package, other], on: node)
             .converge(pid: pid, options: once)
         guard let root = report.rootFailures.first, let failure = root.failure else { return }
         guard root.id == package.id else { throw failure }
         Console.error(
-            "nodeup: the image has no Serf, which machines of a cluster with gossip will install: \(failure.chain)"
+            "nodeup: the image has no \(package.name), which machines of a cluster with \(use) will install: \(failure.chain)"
         )
     }
 

@@ -2,6 +2,7 @@
 import ArgumentParser
 import Convergence
 import KubeAPI
+import NodeAPI
 import NodeBuilders
 import NodeOS
 
@@ -14,13 +15,22 @@ struct PackagesCommand: AsyncParsableCommand {
         shouldDisplay: false
     )
 
+    @Flag(help: "Install only nftables, and at once, as nodeup-nftables.service does.")
+    var nftables = false
+
     func run() async throws {
         try Nodeup.requireRoot()
         let node = LiveNode(runner: ProxiedRunner())
         let inputs = try await SealedInputs.required(on: node, by: "packages", for: "there is nothing to install")
-        let context = ProbeContext(required: try NodeRequirements(inputs), node: node)
-        let report = try await DeferredPackages(of: inputs, on: node, clock: ContinuousClock()).install {
-            try await context.object(at: "/api/v1/nodes/\(context.machine)")?.isReady == true
+        let report: ConvergeReport
+        if nftables {
+            guard inputs.config.enforcesPolicies == true else { return }
+            report = try await DeferredPackages.install([PolicyPackage.task], on: node, clock: ContinuousClock())
+        } else {
+            let context = ProbeContext(required: try NodeRequirements(inputs), node: node)
+            report = try await DeferredPackages(of: inputs, on: node, clock: ContinuousClock()).install {
+                try await context.object(at: "/api/v1/nodes/\(context.machine)")?.isReady == true
+            }
         }
         Console.print(report.logText)
         if report.failed { throw ExitCode(1) }

@@ -57,7 +57,7 @@ extension NodeConfig {
         (tasks ?? []).filter { $0.stage == stage }.map { TaskID($0.name) }
     }
 
-    func hasTask(_ id: TaskID) -> Bool { tasks?.contains { $0.name == id.name } == true }
+    package func hasTask(_ id: TaskID) -> Bool { tasks?.contains { $0.name == id.name } == true }
 
     /// Whether `spec.packages` has a package, in any version.
     package func hasPackage(_ name: String) -> Bool { packages.contains { $0.prefix { $0 != "=" } == name } }
