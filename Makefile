@@ -299,6 +299,7 @@ bench: host test-tools release all-assets test-build
 	@bench/addons
 	@bench/boot
 	@bench/scale
+	@bench/policies
 	@bench/rolling
 	@bench/changes
 	@bench/minor
