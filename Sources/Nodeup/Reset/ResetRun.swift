@@ -45,7 +45,10 @@ struct ResetRun {
         let known = try await PackagePurge.known(on: node)
         let installed = known.intersection(baseline.packages)
         let isShared = try await PodRemoval(node: node, runner: runner).hasOtherUsers() || baseline.hadContainers
-        let purged = isShared ? [] : try await PackagePurge(runner: runner).unneeded(among: installed)
+        // The owner may since have made its service the machine's firewall.
+        let hasFirewall = try await node.unit(named: "nftables.service").active == "active"
+        let spare = installed.subtracting(hasFirewall ? [PolicyPackage.task.name] : [])
+        let purged = isShared ? [] : try await PackagePurge(runner: runner).unneeded(among: spare)
         packages = (installed, purged)
         keepsRuntime =
             isShared || !known.subtracting(purged).isDisjoint(with: ["containerd", "containerd.io", "docker.io"])
@@ -70,7 +73,8 @@ struct ResetRun {
     var agents: [Step] {
         let units = baseline.units.keys.filter { $0.hasPrefix("nodeup") }.sorted()
         let ordered = units.filter { $0.hasSuffix(".timer") } + units.filter { $0.hasSuffix(".service") }
-        return ordered.map(stop) + [Step(text: nil, apply: stop(DeferredPackages.unit).apply)]
+        let transient = [DeferredPackages.unit, PolicyPackage.unit]
+        return ordered.map(stop) + transient.map { Step(text: nil, apply: stop($0).apply) }
     }
 
     /// What stays, and why.
