@@ -79,6 +79,7 @@ struct Fixture: Sendable {
     func publish(
         addons: [String],
         custom: [String] = [],
+        others: [String: [UInt8]] = [:],
         previous: PublishedHead? = nil,
         version: String = "1.20.2"
     ) async throws -> PublishedHead {
@@ -88,6 +89,7 @@ struct Fixture: Sendable {
         var objects = [
             "nodes/\(Bench.boot.instanceGroup).json": try [UInt8](JSONEncoder().encode(config))
         ]
+        objects.merge(others) { $1 }
         for name in addons + custom {
             let object: JSONValue = [
                 "apiVersion": "v1", "kind": "ConfigMap", "metadata": ["name": .string(name)],

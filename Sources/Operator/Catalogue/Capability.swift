@@ -16,6 +16,7 @@ extension Catalogue {
     ) -> String? {
         let spec = cluster.cluster.spec
         if capability == .loadBalancers, spec.hasNodeBalancer { return "protokube" }
+        if capability == .policies, spec.suitsOwnEnforcer { return cluster.enforcesPolicies ? "nodeup" : nil }
         return entries(with: capability, for: cluster).first {
             $0.isChosen(in: spec.document, spec.override(of: $0.name)) ?? ($0.isDefault && keepsDefault($0.name))
         }?.name

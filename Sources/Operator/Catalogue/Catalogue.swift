@@ -75,6 +75,7 @@ package final class Catalogue: Sendable {
         keepsDefault: (String) -> Bool
     ) -> [(entry: CatalogueEntry, addon: CatalogueAddon?)] {
         let chosen = entries.filter { entry in
+            if entry.isSuperseded(in: subject.cluster.spec) { return false }
             let isChosen = entry.isChosen(in: subject.spec, subject.cluster.spec.override(of: entry.name))
             return entry.suits(cloud: subject.rules.name) && isChosen ?? (entry.isDefault && keepsDefault(entry.name))
         }

@@ -24,6 +24,9 @@ struct CatalogueEntry: Sendable {
 
     func suits(cloud: String) -> Bool { document["clouds"]?.array?.contains(.string(cloud)) ?? true }
 
+    /// Whether the machines do its work themselves.
+    func isSuperseded(in spec: ClusterSpec) -> Bool { name == ClusterSpec.policyAddon && spec.suitsOwnEnforcer }
+
     /// Whether a spec switches it on or off; `nil` if it does neither.
     func isChosen(in spec: JSONValue, _ override: AddonOverride?) -> Bool? {
         if let enabled = override?.enabled { return enabled }

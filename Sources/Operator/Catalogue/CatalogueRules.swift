@@ -18,6 +18,30 @@ extension Catalogue: AddonRules {
     package func warnings(in check: ClusterCheck) -> [SpecProblem] {
         guard let subject = Self.subject(of: check) else { return [] }
         return chosen(for: subject) { _ in false }.flatMap { $0.addon?.warnings ?? [] } + idleSettings(of: subject)
+            + Self.policyWarnings(of: subject.cluster.spec)
+    }
+
+    /// What is said about the add-on for NetworkPolicies on the default network, which does not need it.
+    private static func policyWarnings(of spec: ClusterSpec) -> [SpecProblem] {
+        guard spec.networking?.kubenet != nil else { return [] }
+        let idle = "has no effect, since the default network enforces NetworkPolicies without an add-on"
+        var warnings: [SpecProblem] = []
+        if spec.suitsOwnEnforcer, spec.addonSettings.part("networkPolicies")?.flag("failOpen") != nil {
+            warnings.append(SpecProblem(SpecPath("spec", "networkPolicies", "failOpen"), idle, remedy: "remove it"))
+        }
+        guard let place = spec.addonOverrides.firstIndex(where: { $0.name == ClusterSpec.policyAddon }) else {
+            return warnings
+        }
+        let (message, remedy) =
+            if !spec.suitsOwnEnforcer {
+                ("leaves NetworkPolicies to your own add-on", "remove it if the machines are to enforce them")
+            } else if spec.addonOverrides[place].enabled != nil {
+                (
+                    "only decides whether the machines enforce NetworkPolicies",
+                    "use spec.networkPolicies.enabled instead"
+                )
+            } else { (idle, "remove it") }
+        return warnings + [SpecProblem(SpecPath("spec", "addonOverrides").index(place), message, remedy: remedy)]
     }
 
     /// Returns `nil` if the spec says nothing about add-ons.
@@ -68,6 +92,7 @@ extension Catalogue: AddonRules {
             }
             return stated["enabled"] == nil && stated != [:] && entry.isChosen(in: subject.spec, nil) == false
                 && subject.cluster.spec.override(of: entry.name)?.enabled != true
+                && !entry.isSuperseded(in: subject.cluster.spec)
         }.map {
             SpecProblem($0.path, "has no effect without enabled: true", remedy: "set that, or remove the whole field")
         }

@@ -46,7 +46,7 @@ struct AddonSource: Sendable {
         }
 
         /// The built-in add-ons, those of the catalogue, and the operator's own.
-        func addonSet() throws -> AddonSet {
+        func addonSet(without gone: [String] = []) throws -> AddonSet {
             var set = AddonSet([], owner: "cluster")
             for entry in addons {
                 var addon = Addon(name: entry.name, objects: entry.objects)
@@ -57,7 +57,7 @@ struct AddonSource: Sendable {
                 for (name, text) in (texts ?? [:]).sorted(by: { $0.key < $1.key }) {
                     var addon = try Addon(key: origin.key(of: name), json: Array(text.utf8))
                     addon.pruneRules = index?.addons[addon.key]?.prune ?? []
-                    set.addons.append(addon)
+                    if !gone.contains(addon.key) { set.addons.append(addon) }
                 }
             }
             set.released = (index?.kept ?? []).subtracting(set.addons.map(\.key))

@@ -21,6 +21,8 @@ struct AddonsStep: Step {
     private let awaitedMinor = SharedValue<Int>()
     /// The keys of the add-ons that are tried again before the next pass is due.
     private let unsettled = SharedValue<[String]>()
+    /// What a ``PolicyHandover`` has waited for at the last look.
+    private let handoverObstacle = SharedValue<String>()
     /// What the store has said about working add-ons, by generation, key and digest, so that going back does not need it.
     private let working = SharedValue<[String: TrialRun.Working?]>()
     var now: @Sendable () -> Date = { Date() }
@@ -56,8 +58,10 @@ struct AddonsStep: Step {
         awaitedMinor.value = published.awaitedMinor
         var next = schedule.value ?? AddonSchedule()
         let (isDue, again) = (next.isDue(at: elapsed(), generation: published.generation), unsettled.value ?? [])
-        guard isDue || !again.isEmpty else { return }
-        let set = try published.addonSet()
+        guard isDue || !again.isEmpty || handoverObstacle.value != nil else { return }
+        let gone = try await handedOver(of: published, observer)
+        guard isDue || !again.isEmpty || !gone.isEmpty else { return }
+        let set = try published.addonSet(without: gone)
         var reconciler = AddonReconciler(set, in: cluster, clock: clock)
         reconciler.secrets = try await source.secrets()
         reconciler.now = now
@@ -70,7 +74,7 @@ struct AddonsStep: Step {
             (set.addons.contains { $0.key == key } && published.isRequired(key)) == isEssential
         }
         let outcomes = try await reconciler.reconcile {
-            isMine($0) && (isDue || again.contains($0))
+            isMine($0) && (isDue || (again + gone).contains($0))
         } observe: {
             await tell(observer, of: $0)
         }
@@ -82,6 +86,17 @@ struct AddonsStep: Step {
         }
         schedule.value = next
         if let failure = failure(of: outcomes, among: set.addons.count { isMine($0.key) }) { throw failure }
+    }
+
+    /// The keys of the add-ons that the generation still has, although the machines have taken over their work.
+    private func handedOver(of published: AddonSource.Set, _ observer: any StepObserver) async throws -> [String] {
+        let isSuperseded = !isEssential && published.index?.addons[PolicyHandover.key]?.isSuperseded == true
+        let obstacle = isSuperseded ? try await PolicyHandover.obstacle(in: cluster) : nil
+        if let obstacle, obstacle != handoverObstacle.value {
+            await observer.progress("\(PolicyHandover.key): \(obstacle)")
+        }
+        handoverObstacle.value = obstacle
+        return isSuperseded && obstacle == nil ? [PolicyHandover.key] : []
     }
 
     private func working(_ key: String, digest: String, before set: AddonSource.Set) async throws -> TrialRun.Working? {

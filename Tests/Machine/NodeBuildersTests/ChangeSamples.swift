@@ -134,6 +134,7 @@ enum ChangeSamples {
         "timeServers": config { $0.timeServers = [] },
         "updatePolicy": config { $0.updatePolicy = .external },
         "hasNodeBalancer": config { $0.hasNodeBalancer = true },
+        "enforcesPolicies": config { $0.enforcesPolicies = true },
         "reservesMemory": config { $0.reservesMemory = true },
         "hasNodeDefaults": config { $0.hasNodeDefaults = true },
         "nodeup": config { $0.nodeup = ["amd64": other] },
@@ -190,6 +191,7 @@ enum ChangeSamples {
         "controlPlane.awaitsSnapshot": plane { $0.awaitsSnapshot = true },
         "controlPlane.drain": plane { $0.drain = DrainSettings(deregistration: 5) },
         "controlPlane.maintenance": plane { $0.maintenance = MaintenanceConfig() },
+        "controlPlane.publishesPolicies": plane { $0.publishesPolicies = true },
         "controlPlane.pinsLocalClaims": plane { $0.pinsLocalClaims = true },
         "controlPlane.parkedMembers": plane { $0.parkedMembers = ["c"] },
     ]

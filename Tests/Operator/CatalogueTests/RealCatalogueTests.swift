@@ -79,7 +79,10 @@ struct RealCatalogueTests {
         ("cluster-autoscaler", "gce", "clusterAutoscaler: {enabled: true}"),
         ("external-dns", "aws", "externalDns: {provider: external-dns}, dnsZone: example.com"),
         ("node-local-dns", "local", "kubeDNS: {nodeLocalDNS: {enabled: true}}, kubeProxy: {proxyMode: ipvs}"),
-        ("kube-network-policies", "local", "networkPolicies: {enabled: true, failOpen: false}"),
+        (
+            "kube-network-policies", "local",
+            "networkPolicies: {enabled: true, failOpen: false}, networking: {flannel: {}}"
+        ),
         ("metallb", "local", "metalLB: {addresses: [192.0.2.10-192.0.2.20]}"),
         ("local-path-provisioner", "local", "localPathProvisioner: {enabled: true}"),
         ("traefik", "local", "traefik: {enabled: true}"),

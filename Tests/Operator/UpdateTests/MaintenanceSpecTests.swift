@@ -24,7 +24,7 @@ struct MaintenanceSpecTests {
         ("networkPolicies: {enabled: true}, networking: {calico: {}}", "spec.networkPolicies"),
         ("networkPolicies: {enabled: true}, networking: {kuberouter: {}}", "spec.networkPolicies"),
         (
-            "networkPolicies: {enabled: true}, sysctlParameters: [net.bridge.bridge-nf-call-iptables=0]",
+            "networkPolicies: {enabled: true}, networking: {flannel: {}}, sysctlParameters: [net.bridge.bridge-nf-call-iptables=0]",
             "spec.sysctlParameters"
         ),
     ])

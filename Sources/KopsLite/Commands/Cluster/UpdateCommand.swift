@@ -73,7 +73,9 @@ struct UpdateClusterCommand: ContextCommand {
         }
         guard yes else { return try await preview(request(for: name, in: repository, context), context) }
         let request = try await context.planning(for: name, in: repository, isUrgent: urgency.urgent) { lease in
-            let request = try await self.request(for: name, in: repository, context)
+            let request = try await self.request(for: name, in: repository, context).with {
+                $0.keepsDefaults = !self.yes
+            }
             if !self.yes { try await refuseChangesInPlace(by: request, context) }
             try await context.update(request, under: lease)
             return request

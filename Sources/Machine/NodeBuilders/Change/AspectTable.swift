@@ -130,6 +130,7 @@ extension Aspect {
 
     private static let reloads: [Aspect] = [
         Aspect("sysctls", .field(\.sysctls), .reload).tried,
+        Aspect("policies", .field(\.enforcesPolicies), .reload).tried,
         Aspect("files", machineFiles, .reload).tried,
         Aspect("mirrors", .field(\.containerd), .reload).goingBack,
         Aspect("time", .field(\.timeServers), .reload),
@@ -172,6 +173,7 @@ extension Aspect {
         Aspect("omits-kube-proxy", .controlPlane(\.omitsKubeProxy), .reload).shared,
         Aspect("termination-queue", .controlPlane(\.terminationQueue), .reload).shared,
         Aspect("pinned-claims", .controlPlane(\.pinsLocalClaims), .reload).shared,
+        Aspect("published-policies", .controlPlane(\.publishesPolicies), .reload).shared,
         Aspect("termination", .controlPlane(\.termination), .reload).shared,
         Aspect("names", .controlPlane(\.names), .reload).shared,
         Aspect("awaits-snapshot", .controlPlane(\.awaitsSnapshot), .reload).shared,

@@ -34,9 +34,11 @@ package struct GroupCheck {
 
     private var spec: SpecPath { SpecPath("spec") }
 
+    /// Only the add-on depends on the sysctl; nodeup sets what it needs on the bridge itself.
     private func policyProblems() -> [SpecProblem] {
         let key = "net.bridge.bridge-nf-call-iptables"
         guard cluster.spec.addonSettings.part("networkPolicies")?.flag("enabled") == true,
+            !cluster.spec.suitsOwnEnforcer,
             (cluster.spec.sysctlParameters + group.spec.sysctlParameters).last(where: { $0.key == key })?.value == "0"
         else { return [] }
         let message = "with \(key)=0, spec.networkPolicies would not see the traffic between the pods of one machine"

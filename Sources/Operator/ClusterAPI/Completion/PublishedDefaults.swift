@@ -10,6 +10,8 @@ package struct PublishedDefaults: Sendable, Equatable {
     package var drainsOnNotice = false
     /// Whether the cloud is kept from moving machines with local claims between zones.
     package var pinsLocalClaims = false
+    /// Whether the machines enforce NetworkPolicies, if the cluster has the default network.
+    package var enforcesPolicies = false
 
     /// None, as for a cluster that comes from kops.
     package init() {}
@@ -19,6 +21,7 @@ package struct PublishedDefaults: Sendable, Equatable {
         encryptsSecrets = published.encryptsSecrets
         drainsOnNotice = published.terminationQueue != nil
         pinsLocalClaims = published.pinsLocalClaims == true
+        enforcesPolicies = published.publishesPolicies == true
     }
 
     package static func ofNewCluster(in cloud: CloudFacts) -> Self {
@@ -26,6 +29,7 @@ package struct PublishedDefaults: Sendable, Equatable {
         defaults.encryptsSecrets = true
         defaults.drainsOnNotice = true
         defaults.pinsLocalClaims = cloud.launching.launchesSuccessors
+        defaults.enforcesPolicies = true
         return defaults
     }
 }

@@ -124,7 +124,9 @@ package struct AddonResolver {
             guard let override = cluster.cluster.spec.override(of: name) else { continue }
             result.published.index.addons[name, default: AddonIndex.Entry()].isManaged = override.managed != false
         }
-        let present = result.published.index.addons.keys.map { Addon.Origin.split($0).name }
+        var present = result.published.index.addons.keys.map { Addon.Origin.split($0).name }
+        // The check of the spec says what remains of that entry.
+        if cluster.cluster.spec.suitsOwnEnforcer { present.append(ClusterSpec.policyAddon) }
         for override in cluster.cluster.spec.addonOverrides
         where !present.contains(override.name) && override.enabled != false {
             result.warnings.append(

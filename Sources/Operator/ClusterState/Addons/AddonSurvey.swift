@@ -19,6 +19,8 @@ package struct AddonSurvey: Sendable {
         case unmanaged
         /// It has left the generation, but not yet the cluster.
         case removing
+        /// It runs until every machine does its work.
+        case superseded
         /// The API server does not answer.
         case unknown
     }
@@ -64,6 +66,12 @@ package struct AddonSurvey: Sendable {
                 guard record != nil || entry?.isManaged == false else { continue }
                 row.state = entry?.isManaged != false ? .removing : record == nil ? .unmanaged : .pending
                 row.details = record?.failure.map { [$0] } ?? []
+            } else if let api, entry?.isSuperseded == true {
+                guard record != nil else { continue }
+                let nodes = try await api.items(at: "/api/v1/nodes", keeping: ["metadata": .all])
+                let policies = try await api.items(at: NetworkPolicy.collection, keeping: NetworkPolicy.fields)
+                let obstacle = PolicyHandover.obstacle(among: nodes, hasPolicies: !policies.isEmpty)
+                (row.state, row.details) = (.superseded, obstacle.map { [$0] } ?? [])
             } else if let api {
                 let addon = try Addon(key: key, json: await generation.object(named: AddonIndex.objectName(of: key)))
                 let problems = try await Self.problems(of: addon, in: api)
@@ -102,7 +110,7 @@ package struct AddonSurvey: Sendable {
     package func findings(ofRequired isRequired: Bool) -> [ValidationReport.Problem] {
         rows.filter { $0.isRequired == isRequired && $0.origin != Addon.Origin.builtIn.rawValue }.compactMap { row in
             guard
-                [.unhealthy, .pending].contains(row.state)
+                [.unhealthy, .pending, .superseded].contains(row.state)
                     || row.state == .healthy && !row.details.isEmpty && !isRequired
             else { return nil }
             let details = row.details.isEmpty ? "" : ": \(row.details.joined(separator: ", "))"

@@ -30,6 +30,15 @@ package struct PublishedAddons: Sendable, Equatable {
         try manifests.sorted { $0.key < $1.key }.map { try Addon(key: $0.key, json: $0.value) }
     }
 
+    /// Keeps an earlier add-on as it was, for protokube to remove once its successor works.
+    package mutating func keepSuperseded(_ key: String, of earlier: Self) {
+        guard let manifest = earlier.manifests[key] else { return }
+        (manifests[key], index.addons[key]) = (manifest, earlier.index.addons[key])
+        index.addons[key]?.supersede()
+    }
+
+    package mutating func remove(_ key: String) { (manifests[key], index.addons[key]) = (nil, nil) }
+
     /// The digests of the add-ons for whose changes the nodes of a role have to be drained, by name.
     package func digests(rolling role: InstanceRole) -> [String: String] {
         index.addons.filter { $0.value.rolls?.contains(role) == true }.reduce(into: [:]) { digests, addon in

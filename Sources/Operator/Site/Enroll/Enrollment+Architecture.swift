@@ -63,7 +63,7 @@ extension Enrollment {
 
     private func planner(for declared: ResolvedCluster) throws -> UpdatePlanner {
         let request = UpdateRequest(repository: repository, cluster: declared)
-        return try UpdatePlanner(request.with { $0.leavesMachines = true }, in: world)
+        return try UpdatePlanner(request.with { ($0.leavesMachines, $0.keepsDefaults) = (true, true) }, in: world)
     }
 
     /// The command that accepts doubtful digests only sees the new files once the group's spec asks for them.

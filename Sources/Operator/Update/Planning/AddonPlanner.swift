@@ -17,11 +17,22 @@ struct AddonPlanner: UpdatePart {
 
     /// The add-ons of the next generation, given the ID of the account in the cloud if that is known.
     func resolve(in account: String?, beside snapshot: (any CloudSnapshot)?) async throws -> ResolvedAddons {
+        let earlier =
+            if let past = request.past { Optional(past.addons) } else {
+                try await PublishedAddons.latest(of: cluster.name, at: standing, in: repository)
+            }
+        var addons = try await resolve(after: earlier, in: account, beside: snapshot)
+        if cluster.enforcesPolicies, let earlier { addons.published.keepSuperseded(PolicyHandover.key, of: earlier) }
+        return addons
+    }
+
+    private func resolve(
+        after earlier: PublishedAddons?,
+        in account: String?,
+        beside snapshot: (any CloudSnapshot)?
+    ) async throws -> ResolvedAddons {
         // The sources may have changed since, or be gone.
-        if let past = request.past {
-            return AddonResolver(cluster: cluster, earlier: past.addons, world: world).unchanged
-        }
-        let earlier = try await PublishedAddons.latest(of: cluster.name, at: standing, in: repository)
+        if request.past != nil { return AddonResolver(cluster: cluster, earlier: earlier, world: world).unchanged }
         var resolver = AddonResolver(cluster: cluster, earlier: earlier, world: world, account: account)
         // Errors of the sources would quote their URLs and contents.
         if options.withholdsFreeText { return earlier == nil ? ResolvedAddons() : resolver.unchanged }

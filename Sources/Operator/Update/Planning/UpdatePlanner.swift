@@ -74,19 +74,28 @@ package struct UpdatePlanner: UpdatePart {
         seen.cluster.launchAliases = aliases
         seen.cluster.foundArchitectures = survey.surveyed.foundArchitectures
         let checked = try await SourceCheck(context: seen).run(beside: stored)
-        seen.cluster = seen.cluster.keeping(try await defaults(of: pinned.cluster, beside: stored))
+        let policies = PolicyPlanner(context: seen, stored: stored)
+        let current = try await DefaultsReader(of: pinned.cluster, over: stored.inForce).defaults(
+            in: stored.standing.generation
+        )
+        let enforcement = try await policies.decide(had: current.enforcesPolicies)
+        var defaults = defaults(after: current)
+        defaults.enforcesPolicies = enforcement.byDefault
+        seen.cluster = seen.cluster.keeping(defaults)
         seen.cluster.formerControlPlaneGroups = try await former.groups(over: stored.inForce)
         let location = try await found?.location()
-        let addons = try await AddonPlanner(context: seen, stored: stored).resolve(in: location?.account, beside: found)
+        var addons = try await AddonPlanner(context: seen, stored: stored).resolve(in: location?.account, beside: found)
         seen.cluster.addonNeeds = addons.needs
-        return try await ChangePlanner(context: seen, stored: stored, checked: checked, found: found)
-            .plan(with: addons, at: location, outdated)
+        addons.warnings += enforcement.warnings
+        let planner = ChangePlanner(context: seen, stored: stored, checked: checked, found: found)
+        let plan = try await planner.plan(with: addons, at: location, outdated)
+        // Forgetting an add-on that has gone is no reason for a generation of its own.
+        guard plan.changes.publishes, let rest = try await policies.withoutRemovedEnforcer(addons) else { return plan }
+        return try await planner.plan(with: rest, at: location, outdated)
     }
 
     /// A revert brings back the defaults of its generation, but only `false` ends the encryption of Secrets.
-    private func defaults(of cluster: ResolvedCluster, beside stored: StoredCluster) async throws -> PublishedDefaults {
-        let reader = DefaultsReader(of: cluster, over: stored.inForce)
-        let current = try await reader.defaults(in: stored.standing.generation)
+    private func defaults(after current: PublishedDefaults) -> PublishedDefaults {
         guard var past = request.past?.defaults else { return current }
         if current.encryptsSecrets == true { past.encryptsSecrets = true }
         return past

@@ -102,6 +102,7 @@ struct GenerationRenderer {
         config.egressProxy = cluster.egressProxy
         config.imageKeys = group.imageKeys
         if spec.hasNodeBalancer { config.hasNodeBalancer = true }
+        if cluster.enforcesPolicies { config.enforcesPolicies = true }
         if usesGossip { config.usesGossip = true }
         config.podMTU = cluster.podMTU(for: group)
         if cluster.bootstrapper != .nodeup { config.bootstrapper = cluster.bootstrapper }
@@ -201,6 +202,7 @@ struct GenerationRenderer {
         if cluster.cluster.spec.omitsKubeProxy { controlPlane.omitsKubeProxy = true }
         controlPlane.terminationQueue = cluster.rules.noticeQueue(of: cluster.cluster)
         if cluster.defaults.pinsLocalClaims { controlPlane.pinsLocalClaims = true }
+        controlPlane.publishesPolicies = config.enforcesPolicies
         let termination = cluster.rules.terminationSettings(of: cluster.cluster)
         if termination != TerminationSettings() { controlPlane.termination = termination }
         let variables = cluster.components(of: group).map { ($0.rawValue, $1.variables) }.filter { !$1.isEmpty }

@@ -11,6 +11,8 @@ package struct UpdateOptions: Sendable {
     package var withholdsFreeText = false
     /// Whether it is a step of a takeover from kops, during whose switch no other update may run.
     package var isOfTakeover = false
+    /// Whether a running cluster gets no default that it lacks, since nobody has asked for its update.
+    package var keepsDefaults = false
     /// Whether machines are deleted without a drain or a look at their local volumes.
     package var isCloudOnly = false
     /// Whether a group may shrink while the API does not answer, if the termination handler drains it, as with kops.

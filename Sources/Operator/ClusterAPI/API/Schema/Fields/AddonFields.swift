@@ -5,7 +5,7 @@ enum AddonFields {
     private static let controller = "the cloud's controller needs no such setting"
 
     static let rows = """
-        awsLoadBalancerController certManager clusterAutoscaler localPathProvisioner metricsServer networkPolicies nodeExporter nodeLocalDNS nodeProblemDetector podIdentityWebhook snapshotController traefik
+        awsLoadBalancerController certManager clusterAutoscaler localPathProvisioner metricsServer nodeExporter nodeLocalDNS nodeProblemDetector podIdentityWebhook snapshotController traefik
             enabled bool = `false` # Installs the add-on.
         certManager cloudControllerManager clusterAutoscaler metricsServer nodeExporter nodeLocalDNS nodeProblemDetector
             image text shown = the catalogue's # Replaces the image of the add-on's main container.
@@ -133,7 +133,8 @@ enum AddonFields {
         nodeLoadBalancer
             enabled bool = `false` # Lets protokube give out the nodes' enrolled addresses, for ports that nothing else uses.
         networkPolicies
-            failOpen bool = `true` # Lets traffic pass while the add-on's pod on a node is down.
+            enabled bool = on for kubenet, unless a running cluster has idle policies # Enforces NetworkPolicies: by the machines on kubenet, and by an add-on elsewhere.
+            failOpen bool = `true` # Lets traffic pass after a crash of the add-on; it always does before its start and after an orderly stop. It has no effect on kubenet.
         nodeProblemDetector
             cpuLimit quantity = cpuRequest, or else the add-on's own # Limits the CPU time of each of its pods.
             memoryLimit quantity = memoryRequest, or else the add-on's own # Limits the memory of each of its pods.

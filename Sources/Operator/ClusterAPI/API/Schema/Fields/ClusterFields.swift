@@ -64,7 +64,7 @@ enum ClusterFields {
             networkCIDR text shown = a range that depends on the cloud; required on bare metal and vSphere # Sets the address range of the machines' network.
             networkID text shown = a network of the cluster's own # Puts the machines into an existing network, which is never deleted.
             networking object = kubenet # Chooses the one network that connects the pods.
-            networkPolicies object for=addon # Configures the add-on that enforces NetworkPolicies for a pod network that does not.
+            networkPolicies object for=addon # Configures the enforcement of NetworkPolicies on kubenet, or on a pod network that has none.
             nodeAuthorization object harmless: every machine is admitted with a key of its own
             nodeExporter object for=addon # Configures node-exporter, which serves the machines' metrics to Prometheus.
             nodeLoadBalancer object # Gives Services of the type LoadBalancer the addresses of the nodes themselves, on bare metal.
