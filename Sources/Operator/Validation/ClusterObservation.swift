@@ -38,6 +38,8 @@ struct ClusterObservation: Sendable {
     var unchecked: [ValidationReport.Problem] = []
     /// What the cluster has been asked for, but does not provide.
     var unserved: [ValidationReport.Problem] = []
+    /// The NetworkPolicies that are not in force.
+    var policies = Findings()
     /// What the API still shows as it was before a reboot or a restore.
     var staleStatuses: [ValidationReport.Problem] = []
     /// What keeps the cluster from working, whoever has installed it.
@@ -255,6 +257,14 @@ struct ClusterObservation: Sendable {
         }
         paths.append(try await kubelets)
         guard let current else { return }
+        policies = try await PolicyAudit(
+            cluster: cluster,
+            observation: self,
+            api: api,
+            generation: current,
+            pods: found,
+            clock: world.clock
+        ).findings()
         do { addonChanges = try await AddonChanges(of: current, in: api, cluster: cluster) } catch {
             try unchecked.note("the changes of add-ons", error)
         }

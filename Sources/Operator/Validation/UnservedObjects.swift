@@ -9,12 +9,10 @@ import KubeAPI
 import Machines
 import StateStore
 
-/// Finds the policies that nothing enforces, and the LoadBalancers and claims that nothing serves.
+/// Finds the LoadBalancers and claims that nothing serves.
 struct UnservedObjects {
     /// How long something that is there to serve an object may take, in seconds.
     private static let patience: TimeInterval = 300
-    /// Words in the images of enforcers that an operator may have installed.
-    private static let enforcers = ["kube-network-policies", "kube-router", "calico/node", "cilium", "antrea"]
 
     let cluster: ResolvedCluster
     let api: any KubernetesAPI
@@ -25,8 +23,7 @@ struct UnservedObjects {
     let now: Date
 
     func warnings() async throws -> [ValidationReport.Problem] {
-        var warnings = try await UncheckedParts.warnings("the NetworkPolicies", of: cluster.name, policies)
-        warnings += try await UncheckedParts.warnings("the Services", of: cluster.name, loadBalancers)
+        var warnings = try await UncheckedParts.warnings("the Services", of: cluster.name, loadBalancers)
         warnings += try await UncheckedParts.warnings("the PersistentVolumeClaims", of: cluster.name, claims)
         guard let nodes else { return warnings }
         let volumes = LostVolumes(api: api, nodes: nodes, pods: pods ?? [])
@@ -57,29 +54,6 @@ struct UnservedObjects {
     ) -> [ValidationReport.Problem] {
         let names = objects.map { "\($0["metadata"]?["namespace"]?.string ?? "")/\($0.objectName)" }
         return names.isEmpty ? [] : [.init(kind: kind, name: TrafficCheck.listing(names), message: message())]
-    }
-
-    private func policies() async throws -> [ValidationReport.Problem] {
-        let policies = try await api.itemsIfServed(at: "/apis/networking.k8s.io/v1/networkpolicies")
-        guard let pods, !policies.isEmpty, provider(of: .policies) == nil else { return [] }
-        let network = Catalogue.standard.addons(of: cluster) { _ in false }.first(where: \.isPodNetwork)
-        // Nothing is known about a pod network of the operator's own.
-        guard network != nil || cluster.network.hasExternalCNI != true else { return [] }
-        let containers = pods.flatMap { $0["spec"]?["containers"]?.array ?? [] }
-        let others = Self.enforcers.filter { $0 != network?.name }
-        let isEnforced = containers.contains { container in
-            others.contains { container["image"]?.string?.contains($0) == true }
-                || container["args"]?.array?.contains("--enable-network-policy=true") == true
-        }
-        let fix =
-            network.flatMap {
-                Catalogue.standard.offers(.policies, in: $0.name) ? "switch them on in \($0.field)" : nil
-            } ?? remedy(.policies)
-        return warning(
-            "NetworkPolicy",
-            isEnforced ? [] : policies,
-            "has no effect, since nothing enforces policies; \(fix)"
-        )
     }
 
     private func loadBalancers() async throws -> [ValidationReport.Problem] {

@@ -13,7 +13,8 @@ extension ValidationReport {
     /// `maxUnreadyNodes` workers that are not ready are only a warning.
     ///
     /// The wait at the end of a change passes `judgesPaths: false`, since a path may have been broken before it. A change
-    /// that breaks one goes back, which counts in any case.
+    /// that breaks one goes back, which counts in any case. NetworkPolicies that are not in force hold up no change, so they are
+    /// only a warning without `judgesPolicies`.
     package static func validating(
         _ cluster: ResolvedCluster,
         in repository: ClusterRepository,
@@ -24,6 +25,7 @@ extension ValidationReport {
         maxUnreadyNodes: Int = 0,
         checksWholeStore: Bool = false,
         judgesPaths: Bool = true,
+        judgesPolicies: Bool = false,
         note: (String) -> Void = { _ in }
     ) async throws -> ValidationReport {
         let elapsed = world.stopwatch()
@@ -41,6 +43,8 @@ extension ValidationReport {
             )
             let validation = ClusterValidation(cluster: cluster, observation: observation, isAwaited: wait != nil)
             var report = validation.report()
+            report.problems += judgesPolicies ? observation.policies.problems : []
+            report.warnings += (judgesPolicies ? [] : observation.policies.problems) + observation.policies.warnings
             let change = validation.progress?.change
             if let change, watch.isMoving(change, at: observation.taken) { start = elapsed() }
             report.tolerateUnreadyWorkers(maxUnreadyNodes, in: cluster)

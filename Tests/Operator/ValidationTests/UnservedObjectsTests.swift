@@ -12,7 +12,6 @@ struct UnservedObjectsTests {
     private func warnings(_ fields: String, age: Double = 0) async throws -> [String: String] {
         let metadata: JSONValue = ["namespace": "shop", "name": "a", "creationTimestamp": "1970-01-01T00:00:00Z"]
         let kube = TestKube()
-        kube["networkpolicies"] = [["metadata": metadata]]
         kube["services"] = [["metadata": metadata, "spec": ["type": "LoadBalancer"]]]
         kube["persistentvolumeclaims"] = [
             ["metadata": metadata, "spec": ["storageClassName": "local-path"], "status": ["phase": "Pending"]]
@@ -29,7 +28,7 @@ struct UnservedObjectsTests {
     }
 
     @Test(arguments: [
-        ("NetworkPolicy", "networkPolicies", "enabled: true"), ("Service", "metalLB", "addresses: [192.0.2.0/28]"),
+        ("Service", "metalLB", "addresses: [192.0.2.0/28]"),
         ("PersistentVolumeClaim", "localPathProvisioner", "enabled: true"),
     ])
     func eachWarningNamesTheFieldThatEndsIt(kind: String, field: String, value: String) async throws {
@@ -37,11 +36,6 @@ struct UnservedObjectsTests {
         let message = expected.removeValue(forKey: kind)
         #expect(message?.contains("set spec.\(field)") == true)
         #expect(try await warnings("\(field): {\(value)}") == expected)
-    }
-
-    @Test(arguments: [("flannel", false), ("calico", true), ("kindnet", true), ("cni", true)])
-    func aPodNetworkMayEnforcePolicies(network: String, isSilent: Bool) async throws {
-        #expect(try await (warnings("networking: {\(network): {}}")["NetworkPolicy"] == nil) == isSilent)
     }
 
     @Test func aControllerThatDoesNothingIsFoundAfterAWhile() async throws {

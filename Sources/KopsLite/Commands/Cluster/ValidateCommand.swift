@@ -68,6 +68,7 @@ struct ValidateClusterCommand: ContextCommand {
             interval: max(interval?.duration ?? .seconds(5), .seconds(1)),
             maxUnreadyNodes: maxUnreadyNodes,
             checksWholeStore: wholeStore,
+            judgesPolicies: true,
             note: context.console.note
         )
         report = await RevertAdvice(for: name, in: repository, context.world).checked(report)

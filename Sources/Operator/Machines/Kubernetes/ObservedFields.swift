@@ -8,7 +8,9 @@ package enum ObservedFields {
     package static let node: FieldMask = [
         "metadata": [
             "name": .all, "labels": .all,
-            "annotations": [NodeAnnotation.updateCordon: .all, NodeAnnotation.eventCordon: .all],
+            "annotations": [
+                NodeAnnotation.updateCordon: .all, NodeAnnotation.eventCordon: .all, Enforcement.annotation: .all,
+            ],
         ],
         "spec": ["unschedulable": .all, "taints": ["key": .all]],
         "status": [

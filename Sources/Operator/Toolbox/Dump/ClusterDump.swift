@@ -172,7 +172,8 @@ package struct ClusterDump {
         var report = try await ValidationReport.validating(
             ClusterResolver(in: repository).resolvedToInspect(name),
             in: repository,
-            world: world
+            world: world,
+            judgesPolicies: true
         )
         report = await RevertAdvice(for: name, in: repository, world).checked(report)
         let parts = [("problem", report.problems), ("warning", report.warnings), ("leftover", report.leftovers)]

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterState
 import Core
+import KubeAPI
 
 /// Lets a NetworkPolicy admit only some pods to those that serve, and tries one of each kind from every node.
 struct PolicyCheck {
@@ -15,7 +16,7 @@ struct PolicyCheck {
                 return TrafficCheck(
                     .policy,
                     .failed,
-                    "pods on \(TrafficCheck.listing(open)) reach a pod that a policy denies them; check the logs of the pods that enforce policies"
+                    "pods on \(TrafficCheck.listing(open)) reach a pod that a policy denies them; see kubectl describe node for the annotation \(Enforcement.annotation), or the logs of the pods that enforce policies"
                 )
             }
             // The control comes second, when the policy is known to be in force.

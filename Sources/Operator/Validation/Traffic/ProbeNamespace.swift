@@ -6,11 +6,12 @@ import KubeAPI
 /// The namespace that holds everything that one run of `validate cluster --deep` creates.
 struct ProbeNamespace: Sendable {
     static let label = TrafficOptions.namespaceLabel
+    static let prefix = "kopslite-validate-"
 
     let api: any KubernetesAPI
     let world: any World
     /// It is also the text that the probes serve, so that no other server passes for one of them.
-    let name = "kopslite-validate-" + (0..<4).map { _ in UInt8.random(in: 0 ... .max) }.hex
+    let name = Self.prefix + (0..<4).map { _ in UInt8.random(in: 0 ... .max) }.hex
 
     var path: String { "/api/v1/namespaces/\(name)" }
 
@@ -91,7 +92,7 @@ struct ProbeNamespace: Sendable {
 
     private func all() async throws -> [JSONValue] {
         let all = try await api.items(at: "/api/v1/namespaces?labelSelector=\(Self.label)")
-        return all.filter { $0.objectName.hasPrefix("kopslite-validate-") }
+        return all.filter { $0.objectName.hasPrefix(Self.prefix) }
     }
 
     private func deleteAll(where isChosen: (String) -> Bool) async throws {

@@ -4,6 +4,7 @@ import Clouds
 package import ClusterAPI
 package import ClusterState
 import Core
+import StateStore
 
 extension TrafficCheck {
     /// Tries real traffic, and removes whatever it has created for that, also if the task is cancelled.
@@ -15,7 +16,10 @@ extension TrafficCheck {
         note: (String) -> Void
     ) async -> [TrafficCheck] {
         var options = options
-        options.checksPolicy = Catalogue.standard.provider(of: .policies, in: cluster) { _ in false } != nil
+        var unknown: [TrafficCheck] = []
+        do { options.checksPolicy = try await promisesPolicies(cluster, in: repository) } catch {
+            unknown = [TrafficCheck(.policy, preventedBy: error)]
+        }
         do {
             var api = try await world.kubeAPI(of: cluster, in: repository)
             if let file = options.kubeconfig {
@@ -30,9 +34,23 @@ extension TrafficCheck {
             }
             let namespace = ProbeNamespace(api: api, world: world)
             return await TrafficValidation(cluster: cluster, namespace: namespace, options: options).run(note: note)
+                + unknown
         } catch {
-            return options.kinds.map { TrafficCheck($0, preventedBy: error) }
+            return options.kinds.map { TrafficCheck($0, preventedBy: error) } + unknown
         }
+    }
+
+    private static func promisesPolicies(
+        _ cluster: ResolvedCluster,
+        in repository: ClusterRepository
+    ) async throws -> Bool {
+        guard cluster.network.hasExternalCNI != true else {
+            return Catalogue.standard.provider(of: .policies, in: cluster) { _ in false } != nil
+        }
+        do {
+            let current = try await repository.generations(of: cluster.name).current()
+            return try await current.enforcesPolicies() || current.hasPolicyAddon
+        } catch GenerationError.notPublished { return false }
     }
 }
 
