@@ -71,7 +71,7 @@ struct Invocation {
     var onlyReads: Bool {
         let readers = [
             "get", "log", "diff", "watch", "validate", "export kubeconfig", "toolbox dump", "toolbox console",
-            "etcd status", "etcd backups", "etcd export",
+            "toolbox can-reach", "etcd status", "etcd backups", "etcd export",
         ]
         return readers.contains { path.joined(separator: " ").hasPrefix($0) } && !rest.contains("--copy")
     }

@@ -288,6 +288,9 @@ struct OptionSamples: Sendable, CustomStringConvertible {
         toolbox boot-config --group nodes --machine nodes-1 --address 10.64.0.2
           --address=10.64.0.3
           --group=bogus --machine=bogus !
+        toolbox can-reach shop/web shop/database --port 80
+          --port --output > CanReachTests
+          --api-server --use-kubeconfig as validate cluster
         toolbox dump --out TMP/a.tar
           --out=TMP/b.tar --output=json
           --dir --max-nodes > DayTwoTests outputHasKopsShapes
