@@ -103,7 +103,9 @@ package final class Rollout {
             let nodes = try await drain.nodes()
             for machine in machines {
                 let architecture = nodes[machine.name]?.member(at: "status.nodeInfo.architecture")?.string ?? ""
-                let config = published.target.configs[machine.group]?.narrowed(to: Architecture(named: architecture))
+                var config = published.target.configs[machine.group]?.narrowed(to: Architecture(named: architecture))
+                // It only obeys the digest that it computes itself, and knows nothing of this member.
+                if machine.hasEarlierNodeup { config?.enforcesPolicies = nil }
                 let settings = isHeld(machine) ? try config.map { try TrialSettings($0).digest } : nil
                 try await drain.hold(machine.name, node: nodes[machine.name], settings: settings, of: watch.generation)
             }

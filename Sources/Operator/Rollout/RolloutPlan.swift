@@ -43,6 +43,8 @@ package struct RolloutPlan: Sendable {
         package internal(set) var isOfAgents = false
         /// Whether an operator has to upgrade its nodeup.
         var awaitsPackage = false
+        /// Whether its nodeup is of the previous release.
+        var hasEarlierNodeup = false
         /// What the generation alone costs, for a machine that is to be rebooted.
         var costBesidesReboot: MachineCost?
 

@@ -222,6 +222,7 @@ package struct RolloutPlanner {
         }
         (machine.cost, machine.reason) = (change.cost, change.reason)
         machine.isOfAgents = change.isOfAgents
+        machine.hasEarlierNodeup = report?.featureLevel == FeatureLevel.predecessor
         machine.awaitsPackage = nodeup == .packaged && change.cost < .replace
         if machine.awaitsPackage, machine.reason.isEmpty { machine.reason = NodeupAge.packageAdvice }
         let isReady = (nodes.map { $0[name]?.isWorking == true } ?? true) && report?.faults.first == nil
