@@ -24,7 +24,7 @@ struct ClusterWatches: Sendable {
         members: Dictionary(
             uniqueKeysWithValues: ([NodeMarking.annotation, InstancesStep.idAnnotation, NodeAnnotation.reboot]
                 + [DrainRecord.annotation, ListeningPorts.annotation, TurnCall.annotation, NodeAnnotation.renewalKey]
-                + [NodeAnnotation.staleDNS] + TrialNode.annotations)
+                + [NodeAnnotation.staleDNS, Enforcement.annotation] + TrialNode.annotations)
                 .map { ($0, .all) }
         )
     )

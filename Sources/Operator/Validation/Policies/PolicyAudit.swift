@@ -66,8 +66,8 @@ struct PolicyAudit {
         }
         let choose = "set spec.networkPolicies.enabled to true"
         let update = "run kopslite update cluster \(cluster.name) --yes"
-        let override = cluster.cluster.spec.override(of: "kube-network-policies")
-        switch override?.enabled ?? cluster.cluster.spec.addonSettings.part("networkPolicies")?.flag("enabled") {
+        let override = cluster.cluster.spec.override(of: ClusterSpec.policyAddon)
+        switch cluster.cluster.spec.statedPolicyEnforcement {
         case false?: return Findings(warnings: problem("to enforce them, \(choose)"))
         case _ where override?.managed == false:
             return Findings(problems: problem("install your own kube-network-policies, or remove its managed: false"))
