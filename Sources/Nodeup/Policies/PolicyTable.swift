@@ -84,7 +84,8 @@ struct PolicyTable {
         ]
         let entry = [
             // What IPVS sends to a Service's backend passes this hook, but not the one for forwarding.
-            "type filter hook postrouting priority 0; policy accept;", Self.rule("\(own) vmap", jumps, ""),
+            "type filter hook postrouting priority 0; policy accept;", "ct state related accept",
+            Self.rule("\(own) vmap", jumps, ""),
             Self.rule(own, addresses, "goto \(direction)_denial"),
             Self.rule("ct state invalid,untracked ip \(field)", addresses, "goto \(direction)_denial"),
         ]
@@ -98,7 +99,7 @@ struct PolicyTable {
         guard let ports = permission.ports else { return [verdict] }
         return ports.filter { $0.first <= $0.last }.map { range in
             let numbers = range.first == range.last ? "\(range.first)" : "\(range.first)-\(range.last)"
-            return "ct protocol \(range.transport) ct reply proto-src \(numbers) \(verdict)"
+            return "meta l4proto \(range.transport) ct reply proto-src \(numbers) \(verdict)"
         }
     }
 

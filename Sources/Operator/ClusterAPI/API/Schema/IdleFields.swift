@@ -12,9 +12,10 @@ enum IdleFields {
         // kops writes it for every cloud, but only these have such a registry.
         if !["aws", "gce"].contains(spec["cloudProvider"]?.string) { spec["iam"]?["allowContainerRegistry"] = nil }
         var effective = pruned(spec, type)
-        // A new cluster on AWS gets the handler unless it says otherwise.
-        if spec["cloudProvider"] == "aws", spec["nodeTerminationHandler"]?["enabled"] == .bool(false) {
-            effective["nodeTerminationHandler"] = ["enabled": false]
+        // A new cluster enforces policies, and on AWS gets the handler, unless it says otherwise.
+        for name in ["networkPolicies"] + (spec["cloudProvider"] == "aws" ? ["nodeTerminationHandler"] : [])
+        where spec[name]?["enabled"] == .bool(false) {
+            effective[name] = ["enabled": false]
         }
         // A new cluster in these clouds gets a storage driver unless it says otherwise.
         guard let driver = ["aws": "awsEBSCSIDriver", "gce": "gcpPDCSIDriver"][spec["cloudProvider"]?.string ?? ""]
