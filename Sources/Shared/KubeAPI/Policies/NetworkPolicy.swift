@@ -26,7 +26,7 @@ package struct NetworkPolicy: Sendable {
     }
 
     package static let collection = "/apis/networking.k8s.io/v1/networkpolicies"
-    package static let fields: FieldMask = ["metadata": ["namespace": .all, "uid": .all], "spec": .all]
+    package static let fields: FieldMask = ["metadata": ["namespace": .all, "name": .all, "uid": .all], "spec": .all]
 
     package let namespace: String
     /// Such as `shop/deny-all`.
