@@ -14,10 +14,15 @@ import Testing
         var log: [String] = []
         private var policies: [JSONValue] = []
         private var refused: [String] = []
+        private var nodes: [JSONValue] = []
         private var version = 100
 
         func prepare(_ policies: [JSONValue], refusing refused: [String] = []) {
             (self.policies, self.refused, log) = (policies, refused, [])
+        }
+
+        func addEnforcingNode() {
+            nodes = [["metadata": ["name": "n", "annotations": .object([Enforcement.annotation: "idle"])]]]
         }
 
         func send(_ request: HTTPRequest) async throws -> HTTPResponse {
@@ -32,7 +37,8 @@ import Testing
             if refused.contains(name) { return HTTPResponse(status: 500) }
             if request.method == "GET" {
                 let items = [
-                    "configmaps": Array(maps.values), "networkpolicies": policies, "pods": PolicyPublisherTests.pods,
+                    "configmaps": Array(maps.values), "nodes": nodes, "networkpolicies": policies,
+                    "pods": PolicyPublisherTests.pods,
                 ]
                 object = ["metadata": ["resourceVersion": "\(version)"], "items": .array(items[name] ?? [])]
             } else if name != "events" {
@@ -80,7 +86,10 @@ import Testing
 
     /// Runs a publisher until a condition holds.
     private func run(isEnabled: Bool = true, until isDone: (PolicyPublisher) async -> Bool) async throws {
-        let publisher = PolicyPublisher { [client] in client }
+        let nodes = Informer("/api/v1/nodes", fields: .all) { [client] in client }
+        async let _ = nodes.run(on: ContinuousClock(), backoff: WatchedObjects.backoff) {}
+        try await until { nodes.current != nil }
+        let publisher = PolicyPublisher(nodes: nodes) { [client] in client }
         try publisher.keep(PolicyPublisher.Settings(isEnabled: isEnabled))
         async let _ = publisher.run(on: ContinuousClock())
         try await until { await isDone(publisher) }
@@ -124,9 +133,11 @@ import Testing
         #expect(await !server.log.contains("GET pods"))
     }
 
-    @Test func theFirstPolicyStartsTheWatchOfPods() async throws {
+    @Test("a policy is published, also by a control plane that waits for its turn", arguments: [true, false])
+    func firstPolicy(isEnabled: Bool) async throws {
         await server.prepare([Self.policy(in: "b")])
-        try await run { _ in await Set(server.maps.keys) == [second, "policies"] }
+        if !isEnabled { await server.addEnforcingNode() }
+        try await run(isEnabled: isEnabled) { _ in await Set(server.maps.keys) == [second, "policies"] }
     }
 
     @Test(arguments: ["networkpolicies", "namespaces", "pods"])

@@ -18,14 +18,15 @@ struct KnownPolicies: Equatable, Codable, Sendable {
 
     var isEmpty: Bool { self == Self() }
 
-    /// `nil` if this machine has never read any.
-    static func stored(on node: any NodeReader) async throws -> Self? {
-        for path in [current, kept] {
-            if let bytes = try await node.readIfPresent(path) {
-                return try JSONDecoder().decode(Self.self, from: Data(bytes))
-            }
-        }
+    /// The newer of the two; `nil` if this machine has never read any.
+    static func path(on node: any NodeReader) async throws -> FilePath? {
+        for path in [current, kept] where try await node.status(of: path) != nil { return path }
         return nil
+    }
+
+    static func stored(on node: any NodeReader) async throws -> Self? {
+        guard let path = try await path(on: node) else { return nil }
+        return try JSONDecoder().decode(Self.self, from: Data(await node.read(path)))
     }
 }
 

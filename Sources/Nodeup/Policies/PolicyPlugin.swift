@@ -51,9 +51,13 @@ struct PolicyPlugin {
             }
             try await clock.sleep(for: .milliseconds(20))
         }
-        do { try await filter.renew() } catch {
-            // The service reports the failure, which holds up only the pods that depend on the table.
-            guard try await filter.wanted()?.isolates(address) == false else { throw error }
+        let renewal = await Result(awaiting: { try await filter.renew() })
+        // The service reports a failure, which holds up only the pods that depend on the table.
+        guard try await filter.wanted()?.isolates(address) != false else { return result }
+        try renewal.get()
+        // In a connection of the address's former pod, it would be judged as that end. Finding none counts as a failure.
+        for end in ["--orig-src", "--reply-src"] {
+            try await filter.runner.succeeds("conntrack", "--delete", end, "\(address)")
         }
         return result
     }

@@ -50,7 +50,7 @@ struct PolicyRun {
         let elapsed = clock.stopwatch()
         if enforces {
             for await _ in turns { note.set(await pass(informer.current?.objects, at: elapsed())) }
-        } else if await forHint({ [filter] in try await filter.node.status(of: KnownPolicies.kept) == nil }) != true {
+        } else {
             for await _ in turns where await withdraw(telling: note) { break }
         }
     }
@@ -116,6 +116,7 @@ struct PolicyRun {
     /// Removes the table and the annotation after the spec has turned enforcement off; returns whether that is done.
     private func withdraw(telling note: EnforcementNote) async -> Bool {
         do {
+            guard try await KnownPolicies.path(on: filter.node) != nil else { return true }
             try await filter.makeFolder()
             try await filter.node.write(note: KnownPolicies(), to: KnownPolicies.current)
             try await filter.renew()

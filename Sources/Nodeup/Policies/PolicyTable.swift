@@ -30,7 +30,7 @@ struct PolicyTable {
         let claimed = Set(machine.pods.compactMap(\.address))
         for pod in pods {
             let named = byName[MachinePolicies.digest(of: "\(pod.namespace ?? "")/\(pod.name ?? "")")]
-            let published = pod.uid == nil || pod.uid == named?.uid ? named : nil
+            let published = pod.uid == nil || pod.uid.map(MachinePolicies.digest) == named?.uid ? named : nil
             // Other machines would take it for the pod that has had its address.
             let isMistaken = claimed.contains("\(pod.address)") && published?.address != "\(pod.address)"
             let awaited =

@@ -18,7 +18,8 @@ struct PoliciesStep: Step {
         let config = try await nodeState.inputs().config
         guard config.network.hasExternalCNI != true, let pods = IPv4CIDR(config.network.podCIDR) else { return }
         var settings = PolicyPublisher.Settings(isEnabled: config.controlPlane?.publishesPolicies == true)
-        if settings.isEnabled, config.facts.podRouting == .tunnel {
+        watches.nodes.begin()
+        if config.facts.podRouting == .tunnel {
             settings.tunnels = PodRouteTable(nodes: try await watches.nodes.all(), in: pods).entries
         }
         try watches.policies.keep(settings)

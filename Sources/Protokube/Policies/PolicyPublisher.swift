@@ -6,15 +6,17 @@ import NodeBuilders
 /// Keeps the ``PolicyPublication`` in line with the policies, beside the pipeline, which may be busy for seconds.
 ///
 /// Every control plane does so. Pods and namespaces are watched only while there is a policy, and nothing is written
-/// while a watch fails.
+/// while a watch fails. A change of the spec reaches the machines one by one, so it also publishes against its own
+/// settings while any Node enforces policies.
 struct PolicyPublisher: Sendable {
     struct Settings: Equatable {
-        let isEnabled: Bool
+        var isEnabled: Bool
         /// The nodes, if their packets go through a tunnel.
         var tunnels: [PodRouteTable.Entry] = []
     }
 
     private let client: @Sendable () async throws -> KubeClient
+    private let nodes: Informer
     private let published: Informer
     /// Of the policies, the namespaces and the pods.
     private let sources: [Informer]
@@ -26,8 +28,8 @@ struct PolicyPublisher: Sendable {
     /// How long a watch may be behind that of another control plane before it starts anew.
     private static let lag = Duration.seconds(3)
 
-    init(client: @escaping @Sendable () async throws -> KubeClient) {
-        self.client = client
+    init(nodes: Informer, client: @escaping @Sendable () async throws -> KubeClient) {
+        (self.nodes, self.client) = (nodes, client)
         let path = "\(PolicyPublication.collection)?labelSelector=\(PolicyPublication.label)"
         published = Informer(path, fields: ["metadata": ["annotations": .all], "data": .all], client: client)
         sources = [
@@ -41,7 +43,7 @@ struct PolicyPublisher: Sendable {
     ///
     /// - Throws: The failure of the last pass or of a watch.
     func keep(_ wanted: Settings) throws {
-        if exchange(&settings.value, with: wanted) != wanted { isStale.value = true }
+        settings.value = wanted
         turns.continuation.yield()
         try outcome.value?.get()
         if let failure = ([published] + sources).compactMap(\.failure).first { throw failure }
@@ -51,10 +53,16 @@ struct PolicyPublisher: Sendable {
     func run(on clock: any Clock<Duration>) async {
         var watches = Watches(clock: clock)
         var resolved: (publication: PolicyPublication, snapshots: [Informer.Snapshot])?
+        var last: Settings?
         let elapsed = clock.stopwatch()
         var ahead = (versions: Set<String>(), since: Duration.zero)
         for await _ in turns.stream {
-            guard let settings = settings.value else { continue }
+            guard var settings = settings.value else { continue }
+            if !settings.isEnabled {
+                guard let nodes = nodes.current else { continue }
+                settings.isEnabled = nodes.objects.values.contains { Enforcement(of: $0) != nil }
+            }
+            if exchange(&last, with: settings) != settings { isStale.value = true }
             await watches.keep(published, running: true) { turns.continuation.yield() }
             let needed = !settings.isEnabled ? 0 : sources[0].last?.objects.isEmpty == false ? sources.count : 1
             await watch(first: needed, in: &watches)

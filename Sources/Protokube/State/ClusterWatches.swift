@@ -74,7 +74,7 @@ struct ClusterWatches: Sendable {
             )
         )
         routes = RoutePublisher(nodes: nodes, client: client)
-        policies = PolicyPublisher(client: client)
+        policies = PolicyPublisher(nodes: nodes.informer, client: client)
     }
 
     private func nodesChanged(waking pipeline: WakeSignal) {

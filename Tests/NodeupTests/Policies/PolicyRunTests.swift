@@ -80,6 +80,27 @@ import Testing
         #expect(!kernel.text.contains("100.96.0.5") && !kernel.text.contains("egress_pods") && clock.sleeps.isEmpty)
     }
 
+    @Test func anIsolatedPodInheritsNoConnection() async throws {
+        var service = service
+        _ = await service.pass(try closed.published(for: 0), at: .zero)
+        _ = try await [start(0), start(1, in: "b")]
+        let deletions = kernel.lines.withLock { $0.filter { $0.hasPrefix("conntrack") } }
+        #expect(deletions == ["--orig-src", "--reply-src"].map { "conntrack --delete \($0) 100.96.0.2" })
+    }
+
+    @Test(.timeLimit(.minutes(2))) func turningItOffRemovesTheTableEvenIfTheDiskHasNoCopy() async throws {
+        var service = service
+        _ = await service.pass(try closed.published(for: 0), at: .zero)
+        _ = try await start(0)
+        try await kernel.node.remove(KnownPolicies.kept)
+        let running = Task { [kernel] in
+            var service = PolicyRun(of: "m0", filter: kernel.filter) { _ in }
+            await service.run(enforces: false, on: ContinuousClock()) { throw CancellationError() }
+        }
+        defer { running.cancel() }
+        try await until { kernel.text == "" }
+    }
+
     @Test func aPodFromBeforeThePluginIsKnownByTheRuntimesRecordAndHeldWithoutOne() async throws {
         let record = PolicyWorld.record(of: PolicyWorld.pod(0, in: "b"), number: 0)
         let text = String(decoding: try record.encoded(), as: UTF8.self)
@@ -132,12 +153,12 @@ import Testing
         var service = service
         _ = await service.pass(try closed.published(for: 0), at: .zero)
         _ = try await start(0)
-        #expect(kernel.lines.withLock { $0.last } == "ip link set cni0 type bridge nf_call_iptables 1")
+        #expect(kernel.lines.withLock { $0.contains("ip link set cni0 type bridge nf_call_iptables 1") })
     }
 
     @Test func noPublishedTextReachesTheRules() throws {
         let text = """
-            {"pods": [{"name": "\(MachinePolicies.digest(of: "a/p0"))", "uid": "u0", "ingress": 0, "egress": 9}],
+            {"pods": [{"name": "\(MachinePolicies.digest(of: "a/p0"))", "uid": "\(MachinePolicies.digest(of: "u0"))", "ingress": 0, "egress": 9}],
              "permissions": [[{"peers": 0}, {"peers": 7}]], "peers": ["1.1.1.1 } accept; flush ruleset #"]}
             """
         let published: JSONValue = ["data": ["v1": .string(text)]]

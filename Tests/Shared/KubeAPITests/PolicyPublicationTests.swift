@@ -66,7 +66,7 @@ import Testing
         let publication = try publish(pods)
         let texts = publication.machines.flatMap { [$0, $1] } + publication.namespaces.keys
         #expect(publication.machines.count == 2)
-        #expect(!texts.contains { text in ["shop", "database", "client"].contains { text.contains($0) } })
+        #expect(!texts.contains { text in ["shop", "database", "client", "-uid"].contains { text.contains($0) } })
     }
 
     @Test(arguments: [
@@ -84,7 +84,7 @@ import Testing
     @Test func aStaticPodHasTheUIDThatKubeletKnows() throws {
         var pods = pods
         pods[0]["metadata"]?["annotations"] = ["kubernetes.io/config.mirror": "hash"]
-        #expect(try machine("n1", in: publish(pods)).pods.map(\.uid) == ["hash"])
+        #expect(try machine("n1", in: publish(pods)).pods.map(\.uid) == [MachinePolicies.digest(of: "hash")])
     }
 
     @Test func anExceptionThatCannotBeReadClosesItsBlock() throws {
@@ -94,6 +94,18 @@ import Testing
             from: [["ipBlock": ["cidr": "0.0.0.0/0", "except": ["010.0.0.0/8"]]]]
         )
         #expect(try machine("n1", in: publish(pods, under: [block])).peers == [""])
+    }
+
+    @Test func theNamespaceThatFillsAMachinePaysForIt() throws {
+        func blocks(_ third: Int, _ count: Int) -> [JSONValue] {
+            (0..<count).map { ["ipBlock": ["cidr": "10.\(third).\($0).1/32"]] }
+        }
+        var own = policy("own", for: "other", from: blocks(99, 40))
+        own["metadata"]?["namespace"] = "blog"
+        let many = (10..<20).map { policy("p\($0)", for: "database", from: blocks($0, 20)) }
+        let oversized = try publish(pods + [pod("other", in: "blog", on: "n1", at: "10.1.1.9")], under: many + [own])
+            .oversized
+        #expect(!oversized.isEmpty && oversized.allSatisfy { $0.hasPrefix("shop/") })
     }
 
     @Test func aPolicyThatIsTooLargeIsolatesAndStopsNoOther() throws {

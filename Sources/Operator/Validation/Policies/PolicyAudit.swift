@@ -10,7 +10,9 @@ import StateStore
 /// Finds the NetworkPolicies that are not in force, and the machines that do not enforce them.
 struct PolicyAudit {
     /// Words in the images of enforcers that an operator may have installed.
-    private static let enforcers = ["kube-network-policies", "kube-router", "calico/node", "cilium", "antrea"]
+    private static let enforcers = [
+        "kube-network-policies", "kube-router", "calico/node", "cilium:", "cilium@", "antrea",
+    ]
     /// The ``FeatureLevel`` from which nodeup enforces policies.
     private static let firstLevel = 9
     /// How long a new policy or a new machine may take to show on a Node.

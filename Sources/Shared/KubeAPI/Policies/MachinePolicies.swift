@@ -6,9 +6,8 @@ import Core
 /// Any machine can read it, so it has no labels, and names only as digests.
 package struct MachinePolicies: Equatable, Codable, Sendable {
     package struct Pod: Equatable, Codable, Sendable {
-        /// The ``MachinePolicies/digest(of:)`` of its namespace and name.
-        package let name: String
-        package let uid: String
+        /// The ``MachinePolicies/digest(of:)`` of its namespace and name, and that of its UID.
+        package let name, uid: String
         /// Its address, if a rule somewhere admits that because this pod has it.
         package let address: String?
         /// Places in ``MachinePolicies/permissions``; `nil` if it is not isolated in that direction.
@@ -24,7 +23,7 @@ package struct MachinePolicies: Equatable, Codable, Sendable {
 
     package init() {}
 
-    /// Stands for the name of a namespace or a node, or for `namespace/name` of a pod.
+    /// Stands for the name of a namespace or a node, or for a pod's `namespace/name` or UID.
     package static func digest(of name: String) -> String { String(name.utf8.sha256.prefix(24)) }
 }
 

@@ -97,7 +97,7 @@ package struct PolicyPublication {
             machine.pods.append(
                 MachinePolicies.Pod(
                     name: MachinePolicies.digest(of: "\(pod.namespace)/\(pod.name)"),
-                    uid: pod.uid,
+                    uid: MachinePolicies.digest(of: pod.uid),
                     address: resolver.admitted.contains(place) ? pod.address?.description : nil,
                     ingress: list(.ingress),
                     egress: list(.egress)
@@ -108,7 +108,7 @@ package struct PolicyPublication {
         return String(decoding: try JSONEncoder.sorted().encode(machine), as: UTF8.self)
     }
 
-    /// By roughly the bytes that it takes.
+    /// The largest of the largest namespace, by roughly the bytes that they take, so that no other tenant pays for it.
     private func largestPolicy(of places: [Int]) -> String? {
         let byPolicy = Dictionary(grouping: places.flatMap { grants[$0] }, by: \.policy)
         let sizes = byPolicy.filter { !oversized.contains($0.key) }.mapValues { grants in
@@ -116,7 +116,9 @@ package struct PolicyPublication {
             return Set(permissions.compactMap(\.peers)).map { peers[$0].utf8.count }.reduce(0, +)
                 + permissions.map { 45 * ($0.ports?.count ?? 1) }.reduce(0, +)
         }
-        return sizes.max { ($0.value, $0.key) < ($1.value, $1.key) }?.key
+        let namespace = { (policy: String) in policy.prefix { $0 != "/" } }
+        let totals = Dictionary(sizes.map { (namespace($0), $1) }, uniquingKeysWith: +)
+        return sizes.map { (totals[namespace($0)] ?? 0, $1, $0) }.max { $0 < $1 }?.2
     }
 }
 
