@@ -138,7 +138,7 @@ import Testing
                 "backup-request-main", "backup-copy", "recovery-copy",
                 "handover", "api-server", "turns", "api-server-restart", "first-node", "manifests",
                 "controller-restart",
-                "renewals", "pod-routes", "serving-certificates", "node-labels",
+                "renewals", "pod-routes", "network-policies", "serving-certificates", "node-labels",
                 "addons:bootstrap",
                 "addons:kube-dns",
                 "addons",

@@ -36,7 +36,8 @@ private typealias Graph = NodeTaskGraph
         inputs.config.network.hasExternalCNI = true
         let tasks = try NodeGraph.tasks(for: inputs)
         let external = try Graph(tasks).ids
-        #expect(Set(own).symmetricDifference(external) == ["service:nodeup-network.service"])
+        let ours: Set<TaskID> = ["service:nodeup-network.service", "file:/opt/cni/bin/kopslite-policies"]
+        #expect(Set(own).symmetricDifference(external) == ours)
         let plugins = try #require(tasks.first { ($0 as? ArchiveTask)?.path == NodePaths.cniBinaries })
         #expect(tasks.first { $0.id == "service:kubelet.service" }?.after.contains(plugins.id) == true)
         // There, kube-proxy cannot start without the hosts file that this service writes.

@@ -45,6 +45,7 @@ enum GoingBackExamples {
     }
 
     private static let machine: [String: Change] = [
+        "policies": config { $0.enforcesPolicies = true },
         "sysctls": config {
             $0.sysctls = [
                 UsedMachine.ports: "30000 32767", "net.ipv4.ip_local_reserved_ports": "30000-32767",

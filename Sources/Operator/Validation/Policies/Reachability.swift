@@ -79,7 +79,9 @@ package struct ConnectionQuestion {
                 }
             }
             if isEnforced, !side.isolating.isEmpty, node.flatMap(Enforcement.init) != .enforcing {
-                warnings.append("\(pod.node) does not report that it enforces \(direction); see kopslite validate")
+                warnings.append(
+                    "\(pod.node) does not report that it enforces \(direction); see kopslite validate cluster \(cluster.name)"
+                )
             }
             return side
         }

@@ -134,7 +134,7 @@ enum AddonFields {
             enabled bool = `false` # Lets protokube give out the nodes' enrolled addresses, for ports that nothing else uses.
         networkPolicies
             enabled bool = on for kubenet, unless a running cluster has idle policies # Enforces NetworkPolicies: by the machines on kubenet, and by an add-on elsewhere.
-            failOpen bool = `true` # Lets traffic pass after a crash of the add-on; it always does before its start and after an orderly stop. It has no effect on kubenet.
+            failOpen bool = `true` # Lets traffic pass after a crash of flannel's add-on, as it always does before its start and after an orderly stop.
         nodeProblemDetector
             cpuLimit quantity = cpuRequest, or else the add-on's own # Limits the CPU time of each of its pods.
             memoryLimit quantity = memoryRequest, or else the add-on's own # Limits the memory of each of its pods.
