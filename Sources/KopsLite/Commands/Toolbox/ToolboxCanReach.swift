@@ -9,7 +9,8 @@ struct ToolboxCanReach: ContextCommand {
     static let configuration = CommandConfiguration(
         commandName: "can-reach",
         abstract: "Say whether the NetworkPolicies allow a connection, and which of them decide that.",
-        discussion: "It sends no packet. Exit status: 0 if the connection is allowed, 2 if it is denied."
+        discussion: "It sends no packet. For a Service, name one of its pods and that pod's port."
+            + " Exit status: 0 if the connection is allowed, 2 if it is denied, 1 after an error."
     )
 
     @Argument(help: "The pod that connects, as NAMESPACE/POD, or an IPv4 address.") var from: String

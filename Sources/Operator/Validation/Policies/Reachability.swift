@@ -41,9 +41,9 @@ package struct ConnectionQuestion {
 
     package func answer(from: String, to: String, port: PortRange) async throws -> Reachability {
         let (source, target) = try await (ConnectionEnd(from, in: api), ConnectionEnd(to, in: api))
-        for end in [source, target] where IPv4CIDR(cluster.network.serviceCIDR)?.contains(end.address) == true {
+        if try await isOfService(target.address, port) {
             throw CommandFailure(
-                "\(end.address) is the address of a Service, and policies see the pod behind it",
+                "\(target.address):\(port.first) is the address of a Service, and policies see the pod behind it",
                 remedy: "name a pod from kubectl get endpointslices, and that pod's port"
             )
         }
@@ -61,7 +61,7 @@ package struct ConnectionQuestion {
         }
         var warnings = isEnforced ? [] : [absence]
         func side(_ direction: NetworkPolicy.Direction, of pod: PolicyPod?, peer: IPv4Address) -> Reachability.Side {
-            guard let pod else { return .init(exemption: "policies apply only to pods on the pod network") }
+            guard let pod else { return .init(exemption: "it is no pod on the pod network, so no policy applies") }
             let node = nodes.first { $0.objectName == pod.node }
             if peer == pod.address || node?.internalAddress == peer || node?.podRange?.isMachines(peer) == true {
                 return .init(exemption: "traffic between a pod and itself or its own node always passes")
@@ -88,6 +88,21 @@ package struct ConnectionQuestion {
         let egress = side(.egress, of: sender, peer: target.address)
         let ingress = side(.ingress, of: receiver, peer: source.address)
         return .init(allowed: egress.allows && ingress.allows, egress: egress, ingress: ingress, warnings: warnings)
+    }
+
+    /// Whether kube-proxy sends the connection elsewhere, also from a node port or a LoadBalancer's address.
+    private func isOfService(_ address: IPv4Address, _ port: PortRange) async throws -> Bool {
+        if IPv4CIDR(cluster.network.serviceCIDR)?.contains(address) == true { return true }
+        let isOfNode = nodes.contains { $0.internalAddress == address }
+        return try await api.items(at: "/api/v1/services").contains { service in
+            let balanced = service.member(at: "status.loadBalancer.ingress")?.array?.compactMap { $0["ip"] } ?? []
+            let isOuter = (balanced + (service["spec"]?["externalIPs"]?.array ?? [])).contains(.string("\(address)"))
+            return (service["spec"]?["ports"]?.array ?? []).contains {
+                $0["protocol"]?.string?.lowercased() == port.transport.rawValue
+                    && (isOfNode && $0["nodePort"] == .int(Int(port.first))
+                        || isOuter && $0["port"] == .int(Int(port.first)))
+            }
+        }
     }
 
     private var absence: String {

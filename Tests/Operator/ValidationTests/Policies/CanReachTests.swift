@@ -88,6 +88,24 @@ struct CanReachTests {
         }
     }
 
+    @Test func aNodePortOrALoadBalancerLeadsToAnotherPod() async throws {
+        let scene = try await scene()
+        let node = try #require(scene.bench.kube.nodes[0].member(at: "status.addresses")?[0]?["address"]?.string)
+        scene.bench.kube["services"] = [
+            [
+                "metadata": ["namespace": "shop", "name": "db"],
+                "spec": ["ports": [["protocol": "TCP", "port": 80, "nodePort": 31000]]],
+                "status": ["loadBalancer": ["ingress": [["ip": "192.0.2.9"]]]],
+            ]
+        ]
+        for (target, isOfService) in [
+            "\(node) --port 31000": true, "192.0.2.9 --port 80": true, "\(node) --port 80": false,
+            "\(node) --port 31000/udp": false,
+        ] {
+            #expect(await ask(scene, "shop/web \(target)").notes.contains("of a Service") == isOfService, "\(target)")
+        }
+    }
+
     @Test func anOversizedPolicyAdmitsNothing() async throws {
         let scene = try await scene()
         scene.listAsOversized("shop/sql")
