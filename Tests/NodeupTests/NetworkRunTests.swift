@@ -4,6 +4,7 @@ import Core
 import HTTP
 import KubeAPI
 import NodeBuilders
+import NodeOS
 import NodeTesting
 import Synchronization
 import SystemPackage
@@ -66,9 +67,12 @@ import Testing
         await node.change { $0.putDirectory("/run") }
         let programs = TestPrograms(batchesOn: node)
         let (lines, line) = AsyncStream.makeStream(of: String.self)
-        let inputs = Fixture.inputs("nodes-1", "10.0.0.1")
+        var inputs = Fixture.inputs("nodes-1", "10.0.0.1")
+        inputs.config.enforcesPolicies = true
+        if isComplete { await node.change { $0.put("", at: PolicyPlugin.path) } }
+        let enforcing = inputs
         let client = KubeClient(endpoint: "https://api", identity: TLSIdentity(authorities: ""), http: server)
-        async let _ = NetworkRun(inputs: inputs, node: node, runner: programs, clock: ContinuousClock()) {
+        async let _ = NetworkRun(inputs: enforcing, node: node, runner: programs, clock: ContinuousClock()) {
             line.yield($0)
         }
         .run { client }
@@ -79,5 +83,7 @@ import Testing
             ]
         )
         #expect(server.lists.withLock { $0.contains("nodes") } == (peer == 2))
+        // A plugin that is not there would keep all pods from starting.
+        #expect(try await node.text(at: CNIConfiguration.path)?.contains(CNIConfiguration.policyPlugin) == isComplete)
     }
 }

@@ -113,7 +113,9 @@ struct NetworkRun {
         network.linkMTU = try await LinkMTU.of(inputs.boot.address, on: node)
         network.declaredMTU = inputs.config.podMTU
         network.runtime = inputs.config.containerRuntime
-        network.enforcesPolicies = inputs.config.enforcesPolicies == true
+        // After the upgrade of its package, this service runs before the plugin is there, and no pod would start.
+        let hasPlugin = try await node.status(of: PolicyPlugin.path) != nil
+        network.enforcesPolicies = inputs.config.enforcesPolicies == true && hasPlugin
         try await network.converge(routes)
     }
 }

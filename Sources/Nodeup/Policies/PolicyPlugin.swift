@@ -10,6 +10,7 @@ import SystemPackage
 ///
 /// - Source: the CNI specification 0.4.0.
 struct PolicyPlugin {
+    static let path = NodePaths.cniBinaries.appending(CNIConfiguration.policyPlugin)
     /// How long a pod waits after a boot for the policies that have come while the machine was off.
     static let patience = Duration.seconds(30)
 

@@ -102,6 +102,9 @@ struct PolicyRun {
         try stored.get()
         guard isDue || isNew else { return }
         try await PolicyFilter.nft(["--version"], with: filter.runner)
+        guard try await filter.node.status(of: PolicyPlugin.path) != nil else {
+            throw Failure(.waiting, code: "plugin-missing", "\(PolicyPlugin.path) is missing", hint: "run nodeup apply")
+        }
         if isDue { nextLoad = now + NetworkRun.driftInterval }
     }
 
@@ -142,7 +145,7 @@ struct PolicyRun {
 
     /// Anyone who can list Nodes reads it, so it has none of a program's output.
     private static func line(of error: any Error) -> String {
-        guard let failure = error as? Failure, failure.code == "nft-missing" else {
+        guard let failure = error as? Failure, failure.code.hasSuffix("-missing") else {
             return "[\(ErrorReport(error).code)] its table is not up to date; see journalctl -u nodeup-network"
         }
         return "[\(failure.code)] \(failure.message); \(failure.hint ?? "")"

@@ -40,7 +40,10 @@ import Testing
     private let closed = PolicyWorld(policies: [PolicyWorld.policy(["podSelector": [:], "policyTypes": ["Ingress"]])])
     private var service: PolicyRun { PolicyRun(of: "m0", filter: kernel.filter) { _ in } }
 
-    init() async { await kernel.node.change { $0.putDirectory("/var/lib/cni") } }
+    init() async {
+        await kernel.node.change { $0.putDirectory("/var/lib/cni") }
+        await kernel.node.change { $0.put("", at: PolicyPlugin.path) }
+    }
 
     private func lease(_ number: Int, to holder: String) async {
         let path = CNIConfiguration.leases.appending(PolicyWorld.addresses[number])
@@ -146,6 +149,14 @@ import Testing
         kernel.hasNft.withLock { $0 = true }
         #expect(await service.pass(try closed.published(for: 0), at: .seconds(5)) == .enforcing)
         #expect(kernel.text.contains("100.96.0.2"))
+    }
+
+    @Test func aMachineWithoutThePluginSaysSo() async throws {
+        try await kernel.node.remove(PolicyPlugin.path)
+        var service = service
+        #expect(
+            await service.pass(try closed.published(for: 0), at: .zero)?.description.contains("nodeup apply") == true
+        )
     }
 
     @Test func theBridgeFiltersWhateverTheSysctlsSay() async throws {
