@@ -62,6 +62,12 @@ import Testing
         #expect(try changed(by: client) == ["n1", "n4"])
     }
 
+    @Test func policiesShareTheAddressesOfASelector() throws {
+        let client: JSONValue = ["podSelector": ["matchLabels": ["app": "client"]]]
+        let wider = policy("wider", for: "database", from: [client, ["ipBlock": ["cidr": "192.0.2.1/32"]]])
+        #expect(try machine("n1", in: publish(pods, under: [admission, wider])).peers == ["10.1.2.2", "192.0.2.1"])
+    }
+
     @Test func noNameIsPublished() throws {
         let publication = try publish(pods)
         let texts = publication.machines.flatMap { [$0, $1] } + publication.namespaces.keys
@@ -93,7 +99,7 @@ import Testing
             for: "database",
             from: [["ipBlock": ["cidr": "0.0.0.0/0", "except": ["010.0.0.0/8"]]]]
         )
-        #expect(try machine("n1", in: publish(pods, under: [block])).peers == [""])
+        #expect(try machine("n1", in: publish(pods, under: [block])).permissions == [[]])
     }
 
     @Test func theNamespaceThatFillsAMachinePaysForIt() throws {

@@ -9,7 +9,8 @@ package struct NetworkPolicy: Sendable {
 
     /// Without peers or without ports, it admits all of them.
     struct Rule {
-        let peers: [Peer]?
+        /// Each group becomes one set of addresses.
+        let peers: [[Peer]]?
         let ports: [Port]?
     }
 
@@ -47,11 +48,20 @@ package struct NetworkPolicy: Sendable {
                 let peers = rule[direction == .ingress ? "from" : "to"]?.array ?? []
                 let ports = rule["ports"]?.array ?? []
                 return Rule(
-                    peers: peers.isEmpty ? nil : peers.compactMap(peer),
+                    peers: peers.isEmpty ? nil : Self.groups(of: peers.compactMap(peer)),
                     ports: ports.isEmpty ? nil : ports.compactMap(Self.port)
                 )
             }
         }
+    }
+
+    /// A selector stands alone, so that the policies which repeat it share its addresses; blocks may be thousands.
+    private static func groups(of peers: [Peer]) -> [[Peer]] {
+        var (selectors, blocks) = ([[Peer]](), [Peer]())
+        for peer in peers {
+            if case .block = peer { blocks.append(peer) } else { selectors.append([peer]) }
+        }
+        return selectors + (blocks.isEmpty ? [] : [blocks])
     }
 
     private func peer(_ peer: JSONValue) -> Peer? {

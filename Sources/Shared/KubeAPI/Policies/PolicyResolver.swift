@@ -56,18 +56,18 @@ package final class PolicyResolver {
     /// What a policy admits for one of its pods; `nil` if it does not isolate in that direction.
     package func permissions(of policy: NetworkPolicy, _ direction: Direction, for pod: PolicyPod) -> [Permission]? {
         policy.rules[direction]?.flatMap { rule -> [Permission] in
-            let peers = rule.peers.map(resolve)
-            guard let ports = rule.ports else { return [Permission(peers: peers, ports: nil)] }
+            let sets: [Int?] = rule.peers?.map(resolve) ?? [nil]
+            guard let ports = rule.ports else { return sets.map { Permission(peers: $0, ports: nil) } }
             var (numbers, others) = ([PortRange](), [Permission]())
             for port in ports {
                 // A name is that of the receiver's port.
                 switch port {
                 case .numbers(let range): numbers.append(range)
                 case .named(let name) where direction == .ingress: numbers += pod.ports[name] ?? []
-                case .named(let name): others += permissions(for: Receivers(peers: peers, port: name))
+                case .named(let name): others += sets.flatMap { permissions(for: Receivers(peers: $0, port: name)) }
                 }
             }
-            return (numbers.isEmpty ? [] : [Permission(peers: peers, ports: numbers)]) + others
+            return (numbers.isEmpty ? [] : sets.map { Permission(peers: $0, ports: numbers) }) + others
         }
     }
 
