@@ -188,6 +188,7 @@ let sharedTargets: [Target] = [
     library("Shared/CloudClients", ["Core", "HTTP"]),
     library("Shared/Convergence", ["Core", collections]),
     library("Shared/KubeAPI", ["Core", "HTTP", "NodeAPI", "Processes", system]),
+    library("Shared/Policies", ["Core", "KubeAPI"]),
     library("Shared/Eviction", ["Core", "KubeAPI", "NodeAPI"]),
     library("Shared/Turns", ["Core", "HTTP", "KubeAPI", "NodeAPI"], resources: [.embedInCode("upgrade-nodeup.sh")]),
     library("Shared/EtcdRecords", ["Core", "NodeAPI", "Processes", "StateStore", crypto, system]),
@@ -244,7 +245,7 @@ let machineTargets: [Target] = [
         [
             "Addons", "CLibYAML", "CMalloc", "Core", "Discovery", "EtcdManager", "EtcdRecords", "Eviction", "HTTP",
             "KnownPlatforms", "KubeAPI", "Monitoring", "NodeAPI", "NodeBuilders", "NodeOS", "NodeTasks", "ObjectStores",
-            "PKI", "Peers", "Platform", "StateStore", "Turns", argumentParser, log, system,
+            "PKI", "Peers", "Platform", "Policies", "StateStore", "Turns", argumentParser, log, system,
         ]
     ),
 ]
@@ -315,7 +316,7 @@ let operatorTargets: [Target] = [
         "Operator/Validation",
         [
             "Addons", "Catalogue", "Clouds", "ClusterAPI", "ClusterState", "Core", "Etcd", "EtcdRecords", "Eviction",
-            "HTTP", "Keys", "KubeAPI", "Machines", "NodeAPI", "PKI", "StateStore",
+            "HTTP", "Keys", "KubeAPI", "Machines", "NodeAPI", "PKI", "Policies", "StateStore",
         ],
         resources: [.embedInCode("Traffic/probe.sh")]
     ),
@@ -411,10 +412,12 @@ let testTargets: [Target] = [
         "Nodeup",
         [
             "ClusterAPI", "Convergence", "Core", "HTTP", "KubeAPI", "Monitoring", "NodeAPI", "NodeBuilders", "NodeOS",
-            "NodeTasks", "PKI", "Peers", "Platform", "StateStore", "TurnTesting", "Turns", argumentParser, system,
+            "NodeTasks", "PKI", "Peers", "Platform", "Policies", "StateStore", "TurnTesting", "Turns", argumentParser,
+            system,
         ]
     ),
     tests("Shared/Turns", ["Core", "KubeAPI", "NodeAPI", "TurnTesting"]),
+    tests("Shared/Policies", ["Core", "KubeAPI"]),
     tests("Shared/KubeAPI", ["Core", "HTTP", "PKI", subprocess, system]),
     tests("Machine/Discovery", ["ClusterAPI", "StateStore", system]),
     tests("Machine/Addons", ["Core", "KubeAPI", "PKI"]),
@@ -439,7 +442,8 @@ let testTargets: [Target] = [
         [
             "AWSMachine", "Addons", "ClusterAPI", "Core", "EtcdManager", "EtcdRecords", "Eviction", "HTTP", "KubeAPI",
             "NodeAPI",
-            "NodeBuilders", "NodeOS", "ObjectStores", "Platform", "StateStore", "TurnTesting", "Turns", argumentParser,
+            "NodeBuilders", "NodeOS", "ObjectStores", "Platform", "Policies", "StateStore", "TurnTesting", "Turns",
+            argumentParser,
             asn1, crypto, log, system, x509,
         ]
     ),

@@ -2,6 +2,7 @@
 import Core
 import HTTP
 import NodeTesting
+import Policies
 import Testing
 
 @testable import KubeAPI
@@ -56,8 +57,8 @@ import Testing
         ["metadata": ["name": "p", "namespace": .string(name), "uid": "u"], "spec": ["nodeName": "of-\(name)"]]
     }
     private let server = Server()
-    private let first = PolicyPublication.name(for: "of-a")
-    private let second = PolicyPublication.name(for: "of-b")
+    private let first = PolicyConfigMaps.name(for: "of-a")
+    private let second = PolicyConfigMaps.name(for: "of-b")
     private var client: KubeClient {
         KubeClient(endpoint: "https://api", identity: TLSIdentity(authorities: ""), http: server)
     }

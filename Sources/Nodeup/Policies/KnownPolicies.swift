@@ -33,7 +33,7 @@ struct KnownPolicies: Equatable, Codable, Sendable {
 extension KnownPolicies {
     /// Reads the ConfigMaps, by their names.
     init(published: [String: JSONValue], for node: String) throws {
-        namespaces = try published[PolicyPublication.namespacesName].map(PolicyPublication.content) ?? [:]
-        machine = try published[PolicyPublication.name(for: node)].map(PolicyPublication.content) ?? MachinePolicies()
+        namespaces = try published[PolicyConfigMaps.namespacesName].map(PolicyConfigMaps.content) ?? [:]
+        machine = try published[PolicyConfigMaps.name(for: node)].map(PolicyConfigMaps.content) ?? MachinePolicies()
     }
 }

@@ -37,8 +37,8 @@ struct PolicyRun {
         on clock: any Clock<Duration>,
         client: @escaping @Sendable () async throws -> KubeClient
     ) async {
-        let names = [PolicyPublication.namespacesName, PolicyPublication.name(for: machine)].joined(separator: "%2C")
-        let path = "\(PolicyPublication.collection)?labelSelector=\(PolicyPublication.label)%20in%20%28\(names)%29"
+        let names = [PolicyConfigMaps.namespacesName, PolicyConfigMaps.name(for: machine)].joined(separator: "%2C")
+        let path = "\(PolicyConfigMaps.collection)?labelSelector=\(PolicyConfigMaps.label)%20in%20%28\(names)%29"
         let informer = Informer(path, fields: ["data": .all], client: client)
         let (turns, turn) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
         let note = EnforcementNote(of: machine, client: client)

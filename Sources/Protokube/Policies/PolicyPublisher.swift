@@ -2,8 +2,9 @@
 import Core
 import KubeAPI
 import NodeBuilders
+import Policies
 
-/// Keeps the ``PolicyPublication`` in line with the policies, beside the pipeline, which may be busy for seconds.
+/// Keeps the `PolicyPublication` in line with the policies, beside the pipeline, which may be busy for seconds.
 ///
 /// Every control plane does so. Pods and namespaces are watched only while there is a policy, and nothing is written
 /// while a watch fails. A change of the spec reaches the machines one by one, so it also publishes against its own
@@ -30,7 +31,7 @@ struct PolicyPublisher: Sendable {
 
     init(nodes: Informer, client: @escaping @Sendable () async throws -> KubeClient) {
         (self.nodes, self.client) = (nodes, client)
-        let path = "\(PolicyPublication.collection)?labelSelector=\(PolicyPublication.label)"
+        let path = "\(PolicyConfigMaps.collection)?labelSelector=\(PolicyConfigMaps.label)"
         published = Informer(path, fields: ["metadata": ["annotations": .all], "data": .all], client: client)
         sources = [
             Informer(NetworkPolicy.collection, fields: NetworkPolicy.fields, client: client),

@@ -2,8 +2,9 @@
 import Core
 import FoundationEssentials
 import KubeAPI
+import Policies
 
-/// Writes those ConfigMaps of a ``PolicyPublication`` that differ.
+/// Writes those ConfigMaps of a `PolicyPublication` that differ.
 struct PolicyWriter: Sendable {
     static let stamp = "kopslite.io/policy-versions"
     /// How many are written at once.
@@ -18,12 +19,12 @@ struct PolicyWriter: Sendable {
     ///
     /// - Returns: The resource versions of those that were left because their writer had seen more.
     func write(_ publication: PolicyPublication, of policies: [String: JSONValue]) async throws -> Set<String> {
-        let (index, oversized) = (PolicyPublication.namespacesName, PolicyPublication.oversizedName)
+        let (index, oversized) = (PolicyConfigMaps.namespacesName, PolicyConfigMaps.oversizedName)
         let before = found()
         var machines: [String: String?] = before.mapValues { _ in nil }.merging(publication.machines) { $1 }
         for name in [index, oversized] { machines.removeValue(forKey: name) }
         // A machine holds the pods that it is not told of in the listed namespaces, so that list shrinks first and grows last.
-        let former: IsolatingNamespaces? = forHint { try before[index].map(PolicyPublication.content) }
+        let former: IsolatingNamespaces? = forHint { try before[index].map(PolicyConfigMaps.content) }
         let remaining = publication.namespaces.filter { former?[$0.key] != nil }
         let stages = [
             remaining.count < former?.count ?? 0 ? [index: try Self.text(remaining)] : [:], machines,
@@ -32,7 +33,7 @@ struct PolicyWriter: Sendable {
         var outcomes: [Result<String?, any Error>] = []
         for stage in stages { outcomes += await write(stage.filter { $1 != Self.text(of: before[$0]) }) }
         let left = Set(try outcomes.compactMap { try $0.get() })
-        let named: [String]? = forHint { try before[oversized].map(PolicyPublication.content) }
+        let named: [String]? = forHint { try before[oversized].map(PolicyConfigMaps.content) }
         for name in publication.oversized where left.isEmpty && named?.contains(name) != true {
             try await client.warn(
                 about: policies[name] ?? [:],
@@ -68,11 +69,11 @@ struct PolicyWriter: Sendable {
         guard !maps.isAhead(present) else { return present?["metadata"]?["resourceVersion"]?.string }
         do {
             if let text {
-                let labels = JSONValue.object([PolicyPublication.label: .string(name)])
-                let data = JSONValue.object([PolicyPublication.key: .string(text)])
+                let labels = JSONValue.object([PolicyConfigMaps.label: .string(name)])
+                let data = JSONValue.object([PolicyConfigMaps.key: .string(text)])
                 try await maps.write(name, labels: labels, data: data, over: present, with: client)
             } else {
-                try await client.delete(present, at: "\(PolicyPublication.collection)/\(name)")
+                try await client.delete(present, at: "\(PolicyConfigMaps.collection)/\(name)")
             }
         } catch let error as KubeError where [404, 409].contains(error.code) {
             // Another machine was faster, which the watch will show, or the add-on has not made the namespace yet.
@@ -85,6 +86,6 @@ struct PolicyWriter: Sendable {
     }
 
     private static func text(of configMap: JSONValue?) -> String? {
-        configMap.map { $0["data"]?[PolicyPublication.key]?.string ?? "" }
+        configMap.map { $0["data"]?[PolicyConfigMaps.key]?.string ?? "" }
     }
 }

@@ -134,7 +134,7 @@ import Testing
         #expect(await service.pass(nil, at: .seconds(1)) == .enforcing)
         #expect(kernel.text == table)
         kernel.table.withLock { $0 = nil }
-        let report = await service.pass([PolicyPublication.namespacesName: ["data": ["v2": "{}"]]], at: .seconds(2))
+        let report = await service.pass([PolicyConfigMaps.namespacesName: ["data": ["v2": "{}"]]], at: .seconds(2))
         #expect(report?.description.contains("not up to date") == true)
         #expect(kernel.text == table)
     }
@@ -173,7 +173,7 @@ import Testing
              "permissions": [[{"peers": 0}, {"peers": 7}]], "peers": ["1.1.1.1 } accept; flush ruleset #"]}
             """
         let published: JSONValue = ["data": ["v1": .string(text)]]
-        let known = try KnownPolicies(published: [PolicyPublication.name(for: "m0"): published], for: "m0")
+        let known = try KnownPolicies(published: [PolicyConfigMaps.name(for: "m0"): published], for: "m0")
         let pod = LocalPod(at: IPv4Address(number: 1), record: PolicyWorld.record(of: closed.pods[0], number: 0))
         let table = try #require(PolicyTable(known, pods: [pod]).text)
         #expect(!table.contains("1.1.1.1") && !table.contains("ruleset") && !table.contains("egress_9"))

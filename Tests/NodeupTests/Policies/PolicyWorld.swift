@@ -2,6 +2,7 @@
 import Core
 import KubeAPI
 import NodeOS
+import Policies
 import SystemPackage
 import TestSupport
 
@@ -64,11 +65,11 @@ struct PolicyWorld {
         let resolver = PolicyResolver(policies: policies, pods: pods, namespaces: namespaces, tunnels: tunnels)
         let publication = try PolicyPublication(resolver)
         let index = JSONValue.object(publication.namespaces.mapValues { .array($0.map { .string($0.rawValue) }) })
-        var texts = publication.machines.filter { $0.key == PolicyPublication.name(for: "m\(machine)") }
+        var texts = publication.machines.filter { $0.key == PolicyConfigMaps.name(for: "m\(machine)") }
         if !policies.isEmpty {
-            texts[PolicyPublication.namespacesName] = String(decoding: try index.encoded(), as: UTF8.self)
+            texts[PolicyConfigMaps.namespacesName] = String(decoding: try index.encoded(), as: UTF8.self)
         }
-        return texts.mapValues { ["data": .object([PolicyPublication.key: .string($0)])] }
+        return texts.mapValues { ["data": .object([PolicyConfigMaps.key: .string($0)])] }
     }
 
     /// The tables of both machines, on which the pods of this world run, or others.

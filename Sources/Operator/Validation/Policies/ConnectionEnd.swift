@@ -2,6 +2,7 @@
 import ClusterState
 import Core
 import KubeAPI
+import Policies
 
 /// One end of a connection, as an operator has named it.
 struct ConnectionEnd {

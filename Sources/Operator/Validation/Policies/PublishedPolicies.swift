@@ -19,8 +19,8 @@ extension Generation {
 extension KubernetesAPI {
     /// The policies that isolate their pods but admit nothing, since protokube could not publish them.
     func oversizedPolicies() async throws -> [String] {
-        let query = "fieldSelector=metadata.name%3D\(PolicyPublication.oversizedName)"
-        return try await items(at: "\(PolicyPublication.collection)?\(query)").first.map(PolicyPublication.content)
+        let query = "fieldSelector=metadata.name%3D\(PolicyConfigMaps.oversizedName)"
+        return try await items(at: "\(PolicyConfigMaps.collection)?\(query)").first.map(PolicyConfigMaps.content)
             ?? []
     }
 }

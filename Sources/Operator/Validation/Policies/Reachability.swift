@@ -3,6 +3,7 @@ package import ClusterAPI
 package import ClusterState
 import Core
 package import KubeAPI
+import Policies
 import StateStore
 
 /// What the NetworkPolicies say about one connection.

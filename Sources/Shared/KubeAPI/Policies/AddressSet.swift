@@ -20,9 +20,9 @@ package struct AddressSet: Hashable, Sendable, LosslessStringConvertible {
 
     package init(_ addresses: [IPv4Address]) { self.init(ranges: addresses.map { Int($0.number)...Int($0.number) }) }
 
-    init(networks: [IPv4CIDR]) { self.init(ranges: networks.map { Int($0.base.number)...Int($0.last.number) }) }
+    package init(networks: [IPv4CIDR]) { self.init(ranges: networks.map { Int($0.base.number)...Int($0.last.number) }) }
 
-    init(union sets: [Self]) { self.init(ranges: sets.flatMap(\.ranges)) }
+    package init(union sets: [Self]) { self.init(ranges: sets.flatMap(\.ranges)) }
 
     package init?(_ text: String) {
         var ranges: [ClosedRange<Int>] = []
@@ -45,7 +45,7 @@ package struct AddressSet: Hashable, Sendable, LosslessStringConvertible {
 
     package func contains(_ address: IPv4Address) -> Bool { ranges.contains { $0.contains(Int(address.number)) } }
 
-    func subtracting(_ other: Self) -> Self { Self(union: [complement, other]).complement }
+    package func subtracting(_ other: Self) -> Self { Self(union: [complement, other]).complement }
 
     private var complement: Self {
         let starts = [0] + ranges.map { $0.upperBound + 1 }

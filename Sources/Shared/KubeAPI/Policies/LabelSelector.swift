@@ -1,15 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-import Core
+package import Core
 
 /// A selector of Kubernetes; one without requirements selects everything.
-struct LabelSelector: Hashable, Sendable {
-    struct Requirement: Hashable {
-        let key: String
-        let operation: String
-        let values: [String]
+package struct LabelSelector: Hashable, Sendable {
+    package struct Requirement: Hashable, Sendable {
+        package let key, operation: String
+        package let values: [String]
     }
 
-    let requirements: [Requirement]
+    package let requirements: [Requirement]
 
     init(_ selector: JSONValue) {
         let labels = selector["matchLabels"]?.texts ?? [:]
@@ -25,7 +24,7 @@ struct LabelSelector: Hashable, Sendable {
             }
     }
 
-    func matches(_ labels: [String: String]) -> Bool {
+    package func matches(_ labels: [String: String]) -> Bool {
         requirements.allSatisfy { requirement in
             let value = labels[requirement.key]
             return switch requirement.operation {
@@ -41,5 +40,5 @@ struct LabelSelector: Hashable, Sendable {
 
 extension JSONValue {
     /// The members that are strings, such as labels.
-    var texts: [String: String] { object?.compactMapValues(\.string) ?? [:] }
+    package var texts: [String: String] { object?.compactMapValues(\.string) ?? [:] }
 }

@@ -12,6 +12,10 @@ package struct MachinePolicies: Equatable, Codable, Sendable {
         package let address: String?
         /// Places in ``MachinePolicies/permissions``; `nil` if it is not isolated in that direction.
         package let ingress, egress: Int?
+
+        package init(name: String, uid: String, address: String?, ingress: Int?, egress: Int?) {
+            (self.name, self.uid, self.address, self.ingress, self.egress) = (name, uid, address, ingress, egress)
+        }
     }
 
     /// Those of namespaces with policies, and those that a rule admits.
@@ -31,3 +35,13 @@ package struct MachinePolicies: Equatable, Codable, Sendable {
 ///
 /// With this, a machine knows which new pods have to wait for their permissions.
 package typealias IsolatingNamespaces = [String: [NetworkPolicy.Direction]]
+
+/// Some ports that some peers may use.
+package struct Permission: Hashable, Codable, Sendable {
+    /// The place of their addresses in a list; `nil` for all addresses.
+    package var peers: Int?
+    /// `nil` for all packets, also those of protocols without ports.
+    package let ports: [PortRange]?
+
+    package init(peers: Int?, ports: [PortRange]?) { (self.peers, self.ports) = (peers, ports) }
+}

@@ -8,20 +8,20 @@ package struct NetworkPolicy: Sendable {
     package enum Direction: String, CaseIterable, Codable, Sendable { case ingress, egress }
 
     /// Without peers or without ports, it admits all of them.
-    struct Rule {
+    package struct Rule: Sendable {
         /// Each group becomes one set of addresses.
-        let peers: [[Peer]]?
-        let ports: [Port]?
+        package let peers: [[Peer]]?
+        package let ports: [Port]?
     }
 
-    enum Peer: Hashable {
+    package enum Peer: Hashable, Sendable {
         /// Without a selector of namespaces, they are in the policy's own.
         case pods(LabelSelector, in: String)
         case podsOfNamespaces(LabelSelector, LabelSelector)
         case block(IPv4CIDR, except: [IPv4CIDR])
     }
 
-    enum Port {
+    package enum Port: Sendable {
         case numbers(PortRange)
         case named(PortName)
     }
@@ -32,9 +32,9 @@ package struct NetworkPolicy: Sendable {
     package let namespace: String
     /// Such as `shop/deny-all`.
     package let name: String
-    let selector: LabelSelector
+    package let selector: LabelSelector
     /// It isolates its pods in just these directions.
-    private(set) var rules: [Direction: [Rule]] = [:]
+    package private(set) var rules: [Direction: [Rule]] = [:]
 
     package init(_ object: JSONValue) {
         namespace = object["metadata"]?["namespace"]?.string ?? ""

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-import Core
+package import Core
 
 /// A protocol that has ports.
 package enum Transport: String, CaseIterable, Codable, Sendable {
     case tcp, udp, sctp
 
     /// Reads the port of a policy or a container.
-    init?(of port: JSONValue) { self.init(rawValue: port["protocol"]?.string?.lowercased() ?? "tcp") }
+    package init?(of port: JSONValue) { self.init(rawValue: port["protocol"]?.string?.lowercased() ?? "tcp") }
 }
 
 /// Ports of one protocol.
@@ -20,11 +20,13 @@ package struct PortRange: Hashable, Codable, Sendable {
 }
 
 /// The name that a container gives to one of its ports.
-struct PortName: Hashable {
+package struct PortName: Hashable, Sendable {
     let transport: Transport
     let name: String
+
+    package init(transport: Transport, name: String) { (self.transport, self.name) = (transport, name) }
 }
 
 extension JSONValue {
-    var portNumber: UInt16? { wholeNumber.flatMap { UInt16(exactly: $0) } }
+    package var portNumber: UInt16? { wholeNumber.flatMap { UInt16(exactly: $0) } }
 }

@@ -40,8 +40,8 @@ struct PolicyScene {
 
     func listAsOversized(_ policy: String) {
         bench.kube["configmaps"].append([
-            "metadata": ["name": .string(PolicyPublication.oversizedName), "namespace": "kopslite-routes"],
-            "data": .object([PolicyPublication.key: .string("[\"\(policy)\"]")]),
+            "metadata": ["name": .string(PolicyConfigMaps.oversizedName), "namespace": "kopslite-routes"],
+            "data": .object([PolicyConfigMaps.key: .string("[\"\(policy)\"]")]),
         ])
     }
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package import Core
+package import KubeAPI
 
 /// Turns the selectors and the names of ports in NetworkPolicies into addresses and numbers.
 package final class PolicyResolver {
@@ -8,7 +9,7 @@ package final class PolicyResolver {
     package let policies: [NetworkPolicy]
     /// In the order of their namespaces and names.
     package let pods: [PolicyPod]
-    /// What the ``Permission``s so far refer to.
+    /// What the permissions so far refer to.
     package private(set) var peers: [AddressSet] = []
     /// The places in ``pods`` of those whose addresses these include because of what they are.
     private(set) var admitted: Set<Int> = []
@@ -124,12 +125,4 @@ package final class PolicyResolver {
         let fewest = choices.min { $0.map(\.count).reduce(0, +) < $1.map(\.count).reduce(0, +) } ?? []
         return fewest.joined().filter { namespaces.contains(pods[$0].namespace) && selector.matches(pods[$0].labels) }
     }
-}
-
-/// Some ports that some peers may use.
-package struct Permission: Hashable, Codable, Sendable {
-    /// The place of their addresses in a list; `nil` for all addresses.
-    package var peers: Int?
-    /// `nil` for all packets, also those of protocols without ports.
-    package let ports: [PortRange]?
 }

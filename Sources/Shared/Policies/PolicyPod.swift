@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package import Core
+package import KubeAPI
 
 /// What NetworkPolicies see of a pod.
 package struct PolicyPod: Sendable {

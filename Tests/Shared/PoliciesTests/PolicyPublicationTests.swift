@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
 import KubeAPI
+import Policies
 import Testing
 
 /// `PolicyPacketTests` holds the meaning of the rules.
@@ -43,8 +44,8 @@ import Testing
     }
 
     private func machine(_ node: String, in publication: PolicyPublication) throws -> MachinePolicies {
-        let text = try #require(publication.machines[PolicyPublication.name(for: node)])
-        return try PolicyPublication.content(of: ["data": ["v1": .string(text)]])
+        let text = try #require(publication.machines[PolicyConfigMaps.name(for: node)])
+        return try PolicyConfigMaps.content(of: ["data": ["v1": .string(text)]])
     }
 
     @Test func aChangeOfOnePodReachesOnlyTheMachinesThatItConcerns() throws {
@@ -52,7 +53,7 @@ import Testing
         func changed(by pod: JSONValue) throws -> [String] {
             let after = try publish(pods + [pod])
             return ["n1", "n2", "n3", "n4"].filter { node in
-                after.machines[PolicyPublication.name(for: node)] != before.machines[PolicyPublication.name(for: node)]
+                after.machines[PolicyConfigMaps.name(for: node)] != before.machines[PolicyConfigMaps.name(for: node)]
             }
         }
         #expect(try changed(by: pod("more", in: "blog", on: "n1", at: "10.1.1.3")) == [])

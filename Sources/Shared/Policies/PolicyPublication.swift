@@ -1,32 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-package import Core
+import Core
 import FoundationEssentials
+package import KubeAPI
 
-/// What control planes publish about NetworkPolicies: ConfigMaps beside the routes, and none while there is no policy.
-///
-/// - Shape: each has JSON under ``key``, and its own name as the value of ``label``, by which a machine selects
-///   ``namespacesName`` and its own ``name(for:)``.
+/// The contents of the `PolicyConfigMaps` for some policies and pods.
 package struct PolicyPublication {
-    package static let collection = "/api/v1/namespaces/kopslite-routes/configmaps"
-    package static let label = "kopslite.io/policies"
-    /// Another format gets another key.
-    package static let key = "v1"
-    /// Holds ``namespaces``.
-    package static let namespacesName = "policies"
-    /// Holds ``oversized``, if there are any.
-    package static let oversizedName = "policies-oversized"
     /// The API takes a mebibyte.
     package static let sizeLimit = 1_000_000
 
-    package static func name(for node: String) -> String { "policies-" + MachinePolicies.digest(of: node) }
-
-    /// The content of one of the ConfigMaps.
-    package static func content<Content: Decodable>(of configMap: JSONValue) throws -> Content {
-        try JSONDecoder().decode(Content.self, from: Data((configMap["data"]?[key]?.string ?? "").utf8))
-    }
-
     package private(set) var namespaces: IsolatingNamespaces = [:]
-    /// The encoded ``MachinePolicies``, by the names of their ConfigMaps.
+    /// The encoded `MachinePolicies`, by the names of their ConfigMaps.
     package private(set) var machines: [String: String] = [:]
     /// The policies that isolate their pods but admit nothing, since a machine's ConfigMap could not hold them.
     package private(set) var oversized: [String] = []
@@ -70,11 +53,11 @@ package struct PolicyPublication {
                 oversized.append(largest)
                 text = try encoded(places, of: resolver)
             }
-            machines[Self.name(for: node)] = text
+            machines[PolicyConfigMaps.name(for: node)] = text
         }
         guard !oversized.isEmpty else { return }
         // A policy has the same effect on every machine.
-        for (node, places) in byNode { machines[Self.name(for: node)] = try encoded(places, of: resolver) }
+        for (node, places) in byNode { machines[PolicyConfigMaps.name(for: node)] = try encoded(places, of: resolver) }
         oversized.sort()
     }
 
