@@ -32,7 +32,9 @@ package enum PolicyHandover {
 }
 
 extension AddonIndex.Entry {
-    /// Whether a ``PolicyHandover`` removes it. It is among the inputs, which the local copy of 0.5.0's protokube keeps.
+    /// Whether a ``PolicyHandover`` removes it.
+    ///
+    /// The mark is among the inputs, which the local copy of 0.5.0's protokube keeps.
     package var isSuperseded: Bool { inputs?["superseded"] != nil }
 
     package mutating func supersede() { inputs = (inputs ?? [:]).merging(["superseded": ""]) { $1 } }

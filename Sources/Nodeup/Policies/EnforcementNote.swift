@@ -20,7 +20,9 @@ final class EnforcementNote: Sendable {
         try await client().merge(["metadata": ["annotations": .object([Enforcement.annotation: value])]], into: path)
     }
 
-    /// Runs until the task is cancelled. A restore or a new registration may lose the annotation, so it is renewed.
+    /// Runs until the task is cancelled.
+    ///
+    /// A restore or a new registration may lose the annotation, so it is renewed.
     func run(on clock: any Clock<Duration>) async {
         let elapsed = clock.stopwatch()
         var (told, due) = (Enforcement?.none, Duration.zero)

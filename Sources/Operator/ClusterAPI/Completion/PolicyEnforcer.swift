@@ -9,7 +9,7 @@ extension ClusterSpec {
         (networking ?? NetworkingSpec()).kubenet != nil && override(of: Self.policyAddon)?.managed != false
     }
 
-    /// `nil` if the spec leaves it open. An override comes first, as it does for the add-on.
+    /// `nil` if the spec leaves it open; an override comes first, as it does for the add-on.
     package var statedPolicyEnforcement: Bool? {
         override(of: Self.policyAddon)?.enabled ?? addonSettings.part("networkPolicies")?.flag("enabled")
     }

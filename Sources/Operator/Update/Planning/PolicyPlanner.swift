@@ -11,7 +11,7 @@ struct PolicyPlanner: UpdatePart {
     let context: UpdateContext
     let stored: StoredCluster
 
-    /// The update may be what mends the API. One silent address of several takes five seconds of this.
+    /// The update may be what mends the API; one silent address of several takes five seconds of this.
     private static let patience = Duration.seconds(8)
 
     /// Whether they enforce them if the spec is silent, and what the plan says about that; `had` is what is published.
