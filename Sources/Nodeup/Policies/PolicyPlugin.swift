@@ -56,9 +56,14 @@ struct PolicyPlugin {
         // The service reports a failure, which holds up only the pods that depend on the table.
         guard try await filter.wanted()?.isolates(address) != false else { return result }
         try renewal.get()
-        // In a connection of the address's former pod, it would be judged as that end. Finding none counts as a failure.
+        // In a connection of the address's former pod, it would be judged as that end.
         for end in ["--orig-src", "--reply-src"] {
-            try await filter.runner.succeeds("conntrack", "--delete", end, "\(address)")
+            let deletion = Command("conntrack", ["--delete", end, "\(address)"], outputLimit: 256 << 20)
+            let outcome = try await filter.runner.result(of: deletion)
+            // It also exits with 1 if there was none.
+            guard outcome.code == 0 || outcome.lastErrors.contains(" 0 flow entries") else {
+                throw deletion.failure(outcome, code: "command-failed", .transient)
+            }
         }
         return result
     }

@@ -18,12 +18,16 @@ import Testing
         let table = Mutex<String?>(nil)
         let hasNft = Mutex(true)
         let lines = Mutex<[String]>([])
+        let conntrack = Mutex("conntrack v1.4.8 (conntrack-tools): 0 flow entries have been deleted.")
 
         func result(of command: Command) async throws -> CommandResult {
             guard command.program != "nft" || hasNft.withLock({ $0 }) else {
                 throw Failure(.permanent, code: "command-not-found", "no nft")
             }
             lines.withLock { $0.append("\(command)") }
+            if command.program == "conntrack" {
+                return CommandResult(code: 1, errors: Array(conntrack.withLock { $0 }.utf8))
+            }
             if command.arguments.first == "--file" {
                 let text = try await node.text(at: FilePath(command.arguments[1]))
                 table.withLock { $0 = text == PolicyTable.removal ? nil : text }
@@ -89,6 +93,8 @@ import Testing
         _ = try await [start(0), start(1, in: "b")]
         let deletions = kernel.lines.withLock { $0.filter { $0.hasPrefix("conntrack") } }
         #expect(deletions == ["--orig-src", "--reply-src"].map { "conntrack --delete \($0) 100.96.0.2" })
+        kernel.conntrack.withLock { $0 = "Operation failed: Operation not permitted" }
+        await #expect(throws: Failure.self) { try await start(2) }
     }
 
     @Test(.timeLimit(.minutes(2))) func turningItOffRemovesTheTableEvenIfTheDiskHasNoCopy() async throws {
