@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import Addons
 import Core
+import Eviction
 import NodeAPI
 import NodeBuilders
 import StateStore
@@ -36,7 +37,7 @@ struct NodeLabelsStep: Step {
             names.insert(name)
             let group =
                 name == inputs.boot.instance
-                ? inputs.boot.instanceGroup : membership[name] ?? NodeMarking.group(of: name, among: groups.keys)
+                ? inputs.boot.instanceGroup : membership[name] ?? WellKnownName.group(ofMachine: name)
             guard let marks = group.flatMap({ groups[$0] }),
                 let patch = try NodeMarking(marks: marks, generation: inputs.followed.number).patch(of: node)
             else { continue }

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-import Core
-import Eviction
+package import Core
 import FoundationEssentials
-import NodeAPI
+package import NodeAPI
 
 /// The change that gives a registered node the labels and taints of its instance group.
 ///
 /// Labels and taints that others have set stay. An annotation on the node records which ones belong to the group and
 /// from which generation, so a machine that follows an older generation changes nothing.
-struct NodeMarking {
+package struct NodeMarking {
     /// What the annotation records.
     struct Record: Codable, Equatable {
         var generation: Int
@@ -17,20 +16,20 @@ struct NodeMarking {
         var taints: [String]
     }
 
-    static let annotation = "kopslite.io/group-marks"
+    package static let annotation = "kopslite.io/group-marks"
     /// The role labels and taints of all releases, which belong to the group when there is no annotation yet.
     private static let roles = ["control-plane", "master", "node"].map { "node-role.kubernetes.io/\($0)" }
 
     let marks: NodeAttributes
     let generation: Int
 
-    /// The instance group of a node, whose name is the group's followed by a number.
-    static func group(of node: String, among groups: some Collection<String>) -> String? {
-        WellKnownName.group(ofMachine: node).flatMap { groups.contains($0) ? $0 : nil }
+    package init(marks: NodeAttributes, generation: Int) {
+        self.marks = marks
+        self.generation = generation
     }
 
     /// The merge patch; `nil` if the node is up to date or follows a newer generation.
-    func patch(of node: JSONValue) throws -> JSONValue? {
+    package func patch(of node: JSONValue) throws -> JSONValue? {
         let metadata = node["metadata"]
         let found = metadata?["labels"]?.object ?? [:]
         let taints = node["spec"]?["taints"]?.array ?? []
