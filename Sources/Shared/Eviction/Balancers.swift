@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import Core
+package import Core
 import FoundationEssentials
 import KubeAPI
 import NodeAPI
@@ -25,6 +25,8 @@ struct Balancers {
     /// What the load balancers mean for the drain of some nodes.
     enum Situation {
         case unused
+        /// They only have the nodes' own addresses, from which nothing could steer a client away.
+        case ownAddresses
         /// They are better off with a drained node than with none.
         case noOtherNode
         /// Their health checks have not admitted any other node yet.
@@ -39,9 +41,20 @@ struct Balancers {
         guard let all = try await eviction.permittedList("/api/v1/services") else {
             return (.used, policy.waits(for: []))
         }
-        let services = all.filter { $0["spec"]?["type"] == "LoadBalancer" }
+        let services = all.filter { $0["spec"]?["type"] == "LoadBalancer" && !Self.hasNodeAddresses($0) }
         let waits = policy.waits(for: services)
+        // The Ingresses there show the addresses of their controller's Service.
+        if services.isEmpty, policy.settings == nil, all.contains(where: Self.hasNodeAddresses) {
+            return (.ownAddresses, waits)
+        }
         return (try await situation(of: names, beside: services, waits, at: now), waits)
+    }
+
+    /// Whether protokube serves a Service for `spec.nodeLoadBalancer`.
+    private static func hasNodeAddresses(_ service: JSONValue) -> Bool {
+        (service["status"]?["conditions"]?.array ?? []).contains {
+            $0["type"]?.string == ListeningPorts.serviceCondition
+        }
     }
 
     private func situation(
@@ -72,8 +85,7 @@ struct Balancers {
     private func hosts(of service: JSONValue) async throws -> Set<String> {
         let namespace = service["metadata"]?["namespace"]?.string ?? ""
         let path = "/api/v1/namespaces/\(namespace)/endpoints?fieldSelector=metadata.name%3D\(service.objectName)"
-        let subsets = (try await eviction.permittedList(path) ?? []).flatMap { $0["subsets"]?.array ?? [] }
-        return Set(subsets.flatMap { $0["addresses"]?.array ?? [] }.compactMap { $0["nodeName"]?.string })
+        return Set((try await eviction.permittedList(path) ?? []).flatMap(\.readyHosts))
     }
 
     private static func isNew(_ node: JSONValue, within seconds: Int, of now: Int) -> Bool {
@@ -81,5 +93,12 @@ struct Balancers {
             let ready = try? Date(text, strategy: .iso8601)
         else { return false }
         return abs(Double(now) - ready.timeIntervalSince1970) < Double(seconds)
+    }
+}
+
+extension JSONValue {
+    /// The nodes on which an object of the kind Endpoints has a ready pod.
+    package var readyHosts: [String] {
+        (self["subsets"]?.array ?? []).flatMap { $0["addresses"]?.array ?? [] }.compactMap { $0["nodeName"]?.string }
     }
 }

@@ -25,7 +25,7 @@ package struct Drain {
     }
 
     package enum State: Equatable {
-        /// For load balancers or volumes; such a wait ends by itself.
+        /// For load balancers, volumes or the start of a replica; such a wait ends by itself.
         case waiting(String)
         /// By a pod, for as long as the caller allows.
         case blocked(String)
@@ -44,6 +44,8 @@ package struct Drain {
     package static let exclusionLabel = Balancers.label
     /// The seconds from the last pod's end until volumes are given up.
     package static let detachTimeout = 120
+    /// The seconds for which the last ready replica of a workload stays while no other is ready.
+    package static let replicaTimeout = 60
     /// The seconds before a ``deadline`` at which pods are evicted at the latest, unless their grace period is longer.
     package static let evictionTime = 90
     /// The seconds before a ``deadline`` at which the other waits end.
@@ -122,6 +124,11 @@ package struct Drain {
     /// Whether a drain has put its own value of the ``exclusionLabel`` on a node.
     package static func hasExcluded(_ node: JSONValue) -> Bool { Balancers.isExcludedByDrain(node) }
 
+    /// Whether somebody else has taken a node out of the load balancers.
+    package static func isExcludedByOperator(_ node: JSONValue) -> Bool {
+        Balancers.excludes(node) && !hasExcluded(node)
+    }
+
     /// The patch for a node that somebody has uncordoned during a drain, which would stay out of load balancers for good.
     package static func leftovers(on node: JSONValue) -> JSONValue? {
         guard !node.isCordoned, var patch = clearing(node).patch else { return nil }
@@ -134,7 +141,8 @@ package struct Drain {
         if node.isCordoned, let record = DrainRecord(of: node) { return record }
         var change = cordoning(node)
         var record = DrainRecord(owner: owner.name, hadVolumes: !AttachedVolumes.reported(by: node).isEmpty)
-        if !Balancers.excludes(node) || Balancers.isExcludedByDrain(node) {
+        record.began = now
+        if !Self.isExcludedByOperator(node) {
             let isAlive = isMachineRunning && node.isReady
             let balancers = Balancers(eviction: eviction, policy: policy)
             let (situation, waits) = isAlive ? try await balancers.survey(for: names, at: now) : (.unused, .standard)
@@ -143,7 +151,7 @@ package struct Drain {
             case .onlyNewNodes where hasTime(evictionTime + BalancerWaits.standard.deregistration):
                 try await apply(change, to: name)
                 return nil
-            case .noOtherNode: break
+            case .noOtherNode, .ownAddresses: break
             case .onlyEndpoints: record.evictsFirst = true
             // An operator's own load balancer may follow the label.
             case .unused: change.exclude(node)
@@ -162,7 +170,9 @@ package struct Drain {
         if isAlive, hasTime(evictionTime), isWithin(record.waits.deregistration, of: record.leftBalancers) {
             return .waiting("\(name) is leaving the load balancers")
         }
-        if let reason = try await eviction.evict(from: name) { return .blocked(reason) }
+        let patience = Self.replicaTimeout + (record.leftBalancers == nil ? 0 : record.waits.deregistration)
+        let spares = isAlive && hasTime(evictionTime) && isWithin(patience, of: record.began)
+        if let state = try await eviction.evict(from: name, sparingLastReplicas: spares) { return state }
         if isAlive, record.evictsFirst == true, record.leftBalancers == nil {
             var next = record
             next.leftBalancers = now

@@ -12,6 +12,8 @@ package struct DrainRecord: Codable, Equatable {
 
     /// Whose drain it is; nobody else takes it back.
     var owner: String
+    /// When it has begun; `nil` if an earlier release has begun it.
+    var began: Int?
     /// When the node has left the load balancers; `nil` if none has used it.
     var leftBalancers: Int?
     /// Whether it leaves them only after its pods.

@@ -1,15 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
-import Core
+package import Core
+import KubeAPI
 
 /// A pod on a node that is being drained.
-struct DrainedPod {
+package struct DrainedPod {
     /// The kinds of volumes that no other node waits for.
     private static let localVolumes: Set = ["configMap", "downwardAPI", "emptyDir", "hostPath", "projected", "secret"]
 
     let object: JSONValue
 
-    var name: String { metadata["name"]?.string ?? "" }
-    var namespace: String { metadata["namespace"]?.string ?? "" }
+    package init(object: JSONValue) { self.object = object }
+
+    package var name: String { metadata["name"]?.string ?? "" }
+    package var namespace: String { metadata["namespace"]?.string ?? "" }
     var uid: JSONValue { metadata["uid"] ?? .null }
     var isTerminating: Bool { metadata["deletionTimestamp"]?.string != .none }
 
@@ -19,7 +22,7 @@ struct DrainedPod {
     }
 
     /// The names of its PersistentVolumeClaims, with those that Kubernetes makes for ephemeral volumes.
-    var claims: [String] {
+    package var claims: [String] {
         (object["spec"]?["volumes"]?.array ?? []).compactMap { volume in
             if volume["ephemeral"]?.object != nil { return "\(name)-\(volume["name"]?.string ?? "")" }
             return volume["persistentVolumeClaim"]?["claimName"]?.string
@@ -30,7 +33,7 @@ struct DrainedPod {
     ///
     /// An evicted pod ends before kubelet has unmounted its volumes. One that a finalizer keeps after that has no grace
     /// period left.
-    var hasToLeave: Bool {
+    package var hasToLeave: Bool {
         guard !stays else { return false }
         if isTerminating { return metadata["deletionGracePeriodSeconds"] != 0 }
         return !["Succeeded", "Failed"].contains(object["status"]?["phase"]?.string)
@@ -45,6 +48,32 @@ struct DrainedPod {
         return isTerminating && isOwned(by: "ReplicaSet") && !containers.isEmpty
             && containers.allSatisfy { $0["state"]?["running"]?.object == nil }
             && volumes.allSatisfy { $0.contains(where: Self.localVolumes.contains) }
+    }
+
+    /// Whether nothing would start a successor.
+    package var hasNoController: Bool { metadata["ownerReferences"]?.array?.isEmpty != false }
+
+    /// Whether its Services send it requests.
+    var serves: Bool { object.isReady && !isTerminating }
+
+    /// The path of a list with all its replicas; `nil` unless it belongs to a ReplicaSet or a StatefulSet.
+    var replicasPath: String? {
+        guard isOwned(by: "ReplicaSet") || isOwned(by: "StatefulSet"), controller != nil else { return nil }
+        let hash = metadata["labels"]?["pod-template-hash"]?.string
+        let query = hash.map { "?labelSelector=pod-template-hash%3D\($0)" } ?? ""
+        return "/api/v1/namespaces/\(namespace)/pods\(query)"
+    }
+
+    /// Whether another pod has the same controller, and has not ended long ago.
+    func isSibling(_ other: Self) -> Bool {
+        other.name != name && other.controller == controller && (other.isTerminating || other.object.isLivePod)
+    }
+
+    /// Whether the scheduler may put such a pod on a node, as far as cordons, labels and taints decide that.
+    package func fits(_ node: JSONValue) -> Bool { NodeChoice(of: object).admits(node) }
+
+    private var controller: String? {
+        metadata["ownerReferences"]?.array?.first { $0["controller"] == .bool(true) }?["uid"]?.string
     }
 
     private var metadata: JSONValue { object["metadata"] ?? [:] }

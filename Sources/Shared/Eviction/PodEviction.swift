@@ -33,21 +33,34 @@ package struct PodEviction {
     }
 
     /// Asks the pods of a cordoned node to leave; returns why it is not empty yet, or `nil` if it is, or is gone.
-    func evict(from name: String) async throws -> String? {
+    func evict(from name: String, sparingLastReplicas spares: Bool) async throws -> Drain.State? {
         let node = try await get("/api/v1/nodes/\(name)")
         guard node.object != nil else { return nil }
-        var (refusals, leaving) = ([String](), [String]())
+        var (refusals, spared, leaving) = ([String](), [String](), [String]())
         for pod in try await pods(on: name).map(DrainedPod.init) where pod.hasToLeave {
             let subject = "pod \(pod.namespace)/\(pod.name) on \(name)"
             if pod.isSpent, try await evict(pod) == nil { continue }
-            if !pod.isTerminating, let refusal = try await evict(pod) {
+            if spares, try await isLastReplica(pod) {
+                spared.append("\(subject) serves until another of its replicas is ready")
+            } else if !pod.isTerminating, let refusal = try await evict(pod) {
                 refusals.append("\(subject) cannot be evicted: \(refusal)")
             } else if node.isReady {
                 // A kubelet that is down would never confirm that its pods have ended.
                 leaving.append("\(subject) is terminating")
             }
         }
-        return refusals.first ?? leaving.first
+        return refusals.first.map(Drain.State.blocked) ?? spared.first.map(Drain.State.waiting)
+            ?? leaving.first.map(Drain.State.blocked)
+    }
+
+    /// Whether a pod is the only ready one of several replicas, and another node could run the others.
+    ///
+    /// A drain gathers the replicas on the remaining nodes, so without a budget the next drain would end them all at once.
+    private func isLastReplica(_ pod: DrainedPod) async throws -> Bool {
+        guard pod.serves, let path = pod.replicasPath else { return false }
+        let others = (try await permittedList(path) ?? []).map(DrainedPod.init).filter(pod.isSibling)
+        guard !others.isEmpty, !others.contains(where: \.serves) else { return false }
+        return try await permittedList("/api/v1/nodes")?.contains { $0.isReady && pod.fits($0) } == true
     }
 
     /// The paths of the DNS replicas of some nodes if no other node could run them, so that their budget would refuse for ever.

@@ -181,6 +181,23 @@ struct DrainTests {
         #expect(cluster.isExcluded)
     }
 
+    @Test(arguments: ["alone", "beside another", "with stated waits"])
+    func theNodesOwnAddressesNeedNoLabelAndNoWait(setting: String) async throws {
+        let cluster = Cluster()
+        let status: JSONValue = [
+            "conditions": [["type": .string(ListeningPorts.serviceCondition), "status": "True"]],
+            "loadBalancer": ["ingress": [["ip": "10.0.0.1"]]],
+        ]
+        cluster.objects["/api/v1/services"] = ["items": [["spec": ["type": "LoadBalancer"], "status": status]]]
+        cluster.objects["/apis/networking.k8s.io/v1/ingresses"] = ["items": [["status": status]]]
+        if setting == "beside another" { cluster.addBalancer("") }
+        if setting == "with stated waits" { cluster.policy = DrainPolicy(settings: DrainSettings(deregistration: 5)) }
+        let isAlone = setting == "alone"
+        #expect(try await cluster.run().seconds == (isAlone ? 1 : BalancerWaits.standard.connections))
+        #expect(cluster.isExcluded == !isAlone && !Drain.isExcludedByOperator(cluster.node))
+        #expect(try await cluster.drain().takeBack("a") == (isAlone ? nil : BalancerWaits.standard.registration))
+    }
+
     @Test func theLastNodeStaysInTheBalancers() async throws {
         let cluster = Cluster(balancer: true)
         cluster.objects["/api/v1/nodes/b"]?["status"] = [:]
