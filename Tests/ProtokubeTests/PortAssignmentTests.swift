@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
+import FoundationEssentials
 import NodeAPI
 import NodeTesting
 import Testing
@@ -91,6 +92,56 @@ import Testing
                 }
             }
         }
+    }
+
+    private func web(_ spec: JSONValue, at addresses: [String] = []) -> BalancedService {
+        let object = service("web", ["tcp/80"], granted: addresses.isEmpty ? [] : ["tcp/80"]).object
+        let ingress = JSONValue.array(addresses.map { ["ip": .string($0)] })
+        return BalancedService(
+            object: object.overlaid(with: ["spec": spec, "status": ["loadBalancer": ["ingress": ingress]]])
+        )
+    }
+
+    @Test func aLocalServiceListsTheNodesOfItsPodsAndKeepsItsPortsWithoutAny() throws {
+        let local = web(["externalTrafficPolicy": "Local"])
+        let assignment = PortAssignment(nodes: Self.nodes, apiPort: 6443, hosts: ["shop/web": ["b"]])
+        #expect(assignment.verdicts(for: [local])["shop/web"] == .served(at: ["10.0.0.2"]))
+        let status = BalancerStatus(try #require(verdicts([local])["shop/web"]), of: local, unmetWish: nil)
+        #expect(status.addresses.isEmpty && status.warning?.reason == "NoAddress")
+        let idle = BalancedService(object: local.object.overlaid(with: ["status": status.document(at: Date())]))
+        #expect(
+            verdicts([service("a", ["tcp/80"]), idle])["shop/a"] == .waiting("the Service shop/web has the port tcp/80")
+        )
+    }
+
+    @Test func anAddressOutlastsAMomentWithoutAReadyPod() {
+        let both = ["10.0.0.1", "10.0.0.2"]
+        let local = web(["externalTrafficPolicy": "Local"], at: both)
+        var grace = AddressGrace()
+        let steps: [(second: Double, hosts: [String], count: Int)] = [
+            (0, ["a"], 2), (14, ["a", "b"], 2), (20, ["a"], 2), (34, ["a"], 2), (35, ["a"], 1),
+        ]
+        for (second, hosts, count) in steps {
+            let assignment = PortAssignment(nodes: Self.nodes, apiPort: 6443, hosts: ["shop/web": hosts])
+            let found = grace.verdicts(of: assignment, for: [local], at: Date(timeIntervalSince1970: second))
+            #expect(found["shop/web"] == .served(at: Array(both.prefix(count))), "\(second)")
+        }
+    }
+
+    @Test(
+        arguments: [
+            ("10.0.0.2", [], ["10.0.0.2"], nil), ("10.0.0.9", [], [], "NoAddress"),
+            ("10.0.0.9", ["10.0.0.9"], [], "NoAddress"),
+            ("10.0.0.9", ["10.0.0.1"], ["10.0.0.1", "10.0.0.2"], "OtherAddress"),
+        ] as [(String, [String], [String], String?)]
+    )
+    func aLoadBalancerIPIsMetOrGetsAnEvent(wish: String, before: [String], after: [String], reason: String?) throws {
+        let service = web(["loadBalancerIP": .string(wish)], at: before)
+        let assignment = PortAssignment(nodes: Self.nodes, apiPort: 6443)
+        let verdict = try #require(assignment.verdicts(for: [service])["shop/web"])
+        let status = BalancerStatus(verdict, of: service, unmetWish: assignment.unmetWish(of: service))
+        #expect(status.addresses == after && status.warning?.reason == reason)
+        #expect(status.warning?.message.contains(wish) != false)
     }
 
     @Test func anotherControllersServiceIsLeftAlone() {

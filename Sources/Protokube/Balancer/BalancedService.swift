@@ -5,11 +5,14 @@ import NodeAPI
 
 /// A Service, as far as it matters for giving it the nodes' addresses.
 struct BalancedService {
-    /// The condition that marks a status as ours; while it is true, its message lists the granted ports.
+    /// The condition that marks a status as ours; while it is true, its message names the granted ports.
     static let conditionType = ListeningPorts.serviceCondition
     static let fields: FieldMask = [
         "metadata": ["namespace": .all, "uid": .all, "creationTimestamp": .all],
-        "spec": ["type": .all, "loadBalancerClass": .all, "ports": .all],
+        "spec": [
+            "type": .all, "loadBalancerClass": .all, "ports": .all, "externalTrafficPolicy": .all,
+            "loadBalancerIP": .all,
+        ],
         "status": .all,
     ]
 
@@ -25,6 +28,12 @@ struct BalancedService {
     var addresses: [String] {
         (object.member(at: "status.loadBalancer.ingress")?.array ?? []).map { $0["ip"]?.string ?? "" }
     }
+
+    /// Whether kube-proxy passes its requests only to pods on the node that has got them.
+    var isLocal: Bool { object["spec"]?["externalTrafficPolicy"] == "Local" }
+
+    /// The only address that it asks for; `nil` if it takes any.
+    var wish: String? { object["spec"]?["loadBalancerIP"]?.string.flatMap { $0.isEmpty ? nil : $0 } }
 
     /// Such as `tcp/80`.
     var ports: [String] {

@@ -19,6 +19,7 @@ struct NodeBalancerStep: Step {
     let isWithdrawn = SharedValue<Bool>()
     /// Services are still guarded while the store is down.
     let lastAddresses = SharedValue<[String: String]>()
+    let grace = SharedValue<AddressGrace>()
 
     var name: String { Self.name }
     let activity = "giving LoadBalancers the nodes' addresses"
@@ -45,17 +46,32 @@ struct NodeBalancerStep: Step {
         let assignment = PortAssignment(
             nodes: try await nodes(),
             apiPort: config.network.apiPort,
-            nodePortRange: config.flags["kube-apiserver"]?["service-node-port-range"]
+            nodePortRange: config.flags["kube-apiserver"]?["service-node-port-range"],
+            hosts: services.contains(where: \.isLocal) ? try await hosts() : [:]
         )
-        let verdicts = assignment.verdicts(for: services)
+        var next = grace.value ?? AddressGrace()
+        let verdicts = next.verdicts(of: assignment, for: services, at: Date())
+        grace.value = next
         for service in services {
-            if let verdict = verdicts[service.name] { try await write(verdict, to: service) }
+            guard let verdict = verdicts[service.name] else { continue }
+            try await write(
+                BalancerStatus(verdict, of: service, unmetWish: assignment.unmetWish(of: service)),
+                to: service
+            )
+        }
+    }
+
+    /// The nodes with a ready pod, by Service.
+    private func hosts() async throws -> [String: [String]] {
+        try await watches.endpoints.all().reduce(into: [:]) { hosts, endpoints in
+            hosts["\(endpoints["metadata"]?["namespace"]?.string ?? "")/\(endpoints.objectName)"] = endpoints.readyHosts
         }
     }
 
     private func nodes() async throws -> [PortAssignment.Node] {
-        let nodes = try await watches.nodes.all().filter { $0["metadata"]?["labels"]?[Drain.exclusionLabel] == nil }
-        let enrolled = try await enrolledAddresses(of: nodes.map(\.objectName))
+        // A drained node keeps its address, since nothing would send its clients to another.
+        let nodes = try await watches.nodes.all().filter { !Drain.isExcludedByOperator($0) }
+        let enrolled = try await enrolledAddresses(of: nodes)
         let pods = Dictionary(grouping: try await watches.hostPortPods.all()) { $0.podNode }
         return nodes.sorted { $0.objectName < $1.objectName }.compactMap { node in
             let name = node.objectName
@@ -67,9 +83,15 @@ struct NodeBalancerStep: Step {
         }
     }
 
-    /// A machine keeps its address while its Node exists, so the store is asked only when the nodes change.
-    private func enrolledAddresses(of names: [String]) async throws -> [String: String] {
-        if let last = lastAddresses.value, Set(last.keys) == Set(names) { return last }
+    /// The store is asked only when the nodes change, or one of them reports another address.
+    private func enrolledAddresses(of nodes: [JSONValue]) async throws -> [String: String] {
+        let names = nodes.map(\.objectName)
+        if let last = lastAddresses.value, Set(last.keys) == Set(names) {
+            let areCurrent = nodes.allSatisfy { node in
+                node["status"]?["addresses"]?.array?.contains { $0["address"]?.string == last[node.objectName] } ?? true
+            }
+            if areCurrent { return last }
+        }
         do {
             lastAddresses.value = try await addresses().filter { names.contains($0.key) }
         } catch {
@@ -85,28 +107,18 @@ struct NodeBalancerStep: Step {
         }
     }
 
-    private func write(_ verdict: PortAssignment.Verdict, to service: BalancedService) async throws {
-        var addresses: [String] = []
-        var message = service.ports.joined(separator: " ")
-        switch verdict {
-        case .served(let given): addresses = given
-        case .waiting(let reason): message = reason
-        }
-        guard addresses != service.addresses || service.condition?["message"]?.string != message else { return }
+    private func write(_ status: BalancerStatus, to service: BalancedService) async throws {
+        let isNews = service.condition?["message"]?.string != status.message
+        guard isNews || status.addresses != service.addresses else { return }
         let now = Date()
-        let condition: JSONValue = [
-            "type": .string(BalancedService.conditionType), "status": addresses.isEmpty ? "False" : "True",
-            "reason": addresses.isEmpty ? "Waiting" : "Served", "message": .string(message),
-            "lastTransitionTime": .string(now.formatted(.iso8601)),
-        ]
-        let ingress = JSONValue.array(addresses.map { ["ip": .string($0)] })
-        let status: JSONValue = ["conditions": [condition], "loadBalancer": ["ingress": ingress]]
-        guard try await patch(service, status: status), addresses.isEmpty else { return }
+        guard try await patch(service, status: status.document(at: now)), isNews, let warning = status.warning else {
+            return
+        }
         try await client().warn(
             about: service.object,
             kind: "Service",
-            "NoAddress",
-            "It gets no address, since \(message)",
+            warning.reason,
+            warning.message,
             from: "protokube",
             at: now
         )

@@ -15,6 +15,7 @@ struct PortAssignment {
     }
 
     enum Verdict: Equatable {
+        /// It has its ports, even while no node can serve it.
         case served(at: [String])
         case waiting(String)
     }
@@ -22,6 +23,8 @@ struct PortAssignment {
     let nodes: [Node]
     let apiPort: Int
     var nodePortRange: String?
+    /// The nodes with a ready pod, by the names of the Services whose traffic policy is `Local`.
+    var hosts: [String: [String]] = [:]
 
     /// By the Services' names; one that has a port keeps it, and otherwise the older one comes first.
     func verdicts(for services: [BalancedService]) -> [String: Verdict] {
@@ -40,7 +43,26 @@ struct PortAssignment {
         return verdicts
     }
 
+    /// Why a Service cannot have its `loadBalancerIP`; `nil` if it can, or names none.
+    func unmetWish(of service: BalancedService) -> String? {
+        guard let wish = service.wish, !nodes.contains(where: { $0.address == wish }) else { return nil }
+        return "its loadBalancerIP \(wish) is not the address of a node that serves load balancers"
+    }
+
+    /// The nodes that may serve a Service while they and its pods are ready.
+    func candidates(for service: BalancedService) -> [Node] {
+        wanted(by: service).filter { $0.used?.isDisjoint(with: service.ports) == true }
+    }
+
+    private func wanted(by service: BalancedService) -> [Node] {
+        nodes.first { $0.address == service.wish }.map { [$0] } ?? nodes
+    }
+
     private func verdict(for service: BalancedService, holders: [String: String]) -> Verdict {
+        // One that is served at other addresses already keeps them.
+        if let reason = unmetWish(of: service), service.granted.isEmpty || service.addresses == [service.wish] {
+            return .waiting(reason)
+        }
         for port in service.ports {
             if let user = reservation(of: port) { return .waiting("the port \(port) is reserved for \(user)") }
             if let holder = holders[port], holder != service.name {
@@ -48,11 +70,10 @@ struct PortAssignment {
             }
         }
         // A program that starts later costs a Service only that node.
-        let known = nodes.filter { $0.used != nil }
-        let free = known.filter { $0.used?.isDisjoint(with: service.ports) == true }
+        let free = candidates(for: service)
         let doubted = free.isEmpty ? service.ports : service.ports.filter { !service.granted.contains($0) }
         for port in doubted {
-            if let node = known.first(where: { $0.used?.contains(port) == true }) {
+            if let node = wanted(by: service).first(where: { $0.used?.contains(port) == true }) {
                 return .waiting("a program or a pod on \(node.name) uses the port \(port)")
             }
         }
@@ -62,7 +83,10 @@ struct PortAssignment {
             )
         }
         let ready = free.filter(\.isReady)
-        return .served(at: (ready.isEmpty ? free : ready).map(\.address).sorted())
+        let serving = (ready.isEmpty ? free : ready).filter {
+            !service.isLocal || hosts[service.name]?.contains($0.name) == true
+        }
+        return .served(at: serving.map(\.address).sorted())
     }
 
     private func reservation(of port: String) -> String? {

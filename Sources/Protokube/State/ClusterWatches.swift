@@ -11,8 +11,9 @@ struct ClusterWatches: Sendable {
     /// The requests for kubelets' serving certificates that have not been decided.
     let requests: WatchedObjects
     let dnsPods: WatchedObjects
-    /// The LoadBalancers, and the pods that take ports of their nodes; only a node balancer asks for them.
+    /// The LoadBalancers, the Endpoints, and the pods that take ports of their nodes; only a node balancer asks for them.
     let services: WatchedObjects
+    let endpoints: WatchedObjects
     let hostPortPods: WatchedObjects
     let routes: RoutePublisher
     let policies: PolicyPublisher
@@ -65,6 +66,14 @@ struct ClusterWatches: Sendable {
                 client: client
             )
         )
+        // Kubernetes 1.20 has no stable EndpointSlices.
+        endpoints = WatchedObjects(
+            Informer(
+                "/api/v1/endpoints",
+                fields: ["metadata": ["namespace": .all], "subsets": ["addresses": ["nodeName": .all]]],
+                client: client
+            )
+        )
         hostPortPods = WatchedObjects(
             Informer(
                 "/api/v1/pods?fieldSelector=status.phase!%3DSucceeded,status.phase!%3DFailed",
@@ -89,6 +98,7 @@ struct ClusterWatches: Sendable {
             group.addTask { await requests.run(on: clock) { pipeline.wake(ServingCertificatesStep.name) } }
             group.addTask { await dnsPods.run(on: clock) }
             group.addTask { await services.run(on: clock) { pipeline.wake(NodeBalancerStep.name) } }
+            group.addTask { await endpoints.run(on: clock) { pipeline.wake(NodeBalancerStep.name) } }
             group.addTask { await hostPortPods.run(on: clock) }
             group.addTask { await routes.run(on: clock) }
             group.addTask { await policies.run(on: clock) }
