@@ -79,8 +79,11 @@ struct RollingUpdateClusterCommand: ContextCommand {
             console.note(update.cluster.parkingNote)
             return console.line("No rolling-update required.")
         }
-        let plan = try await update.plan()
+        var plan = try await update.plan()
         try plan.outdatedAgents.refuse()
+        if !cloudonly, plan.unseenNodes == nil {
+            try await plan.findImmovablePods(of: update.cluster, in: target.repository(in: context), context.world)
+        }
         let short = plan.groups.filter { $0.machines.count < $0.spec.spec.minSize ?? 0 }
         if !short.isEmpty { try await update.refuseOtherAccount() }
         console.output(plan.table)

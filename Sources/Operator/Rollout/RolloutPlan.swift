@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package import CloudObjects
 package import ClusterAPI
+package import ClusterState
 import Core
 package import Machines
 
@@ -97,6 +98,8 @@ package struct RolloutPlan: Sendable {
     /// The rule for the machines that it deletes, and what that has found when the plan was made.
     package private(set) var deletionGuard: DeletionGuard?
     package private(set) var deletionWarnings: [String] = []
+    /// What it says of the pods that its drains cannot move.
+    package private(set) var immovablePods: [String] = []
     package internal(set) var warnings: [String] = []
     /// Why it was made without the Nodes, although it was to look at them.
     package internal(set) var unseenNodes: String?
@@ -109,6 +112,16 @@ package struct RolloutPlan: Sendable {
     package mutating func submit(to rule: DeletionGuard) async throws {
         deletionWarnings = try await rule.warnings()
         deletionGuard = rule
+    }
+
+    /// Looks for the pods that cannot move, which only a plan that is shown needs.
+    package mutating func findImmovablePods(
+        of cluster: ResolvedCluster,
+        in repository: ClusterRepository,
+        _ world: any World
+    ) async throws {
+        let drained = groups.flatMap { $0.outdated.filter { $0.cost >= .drain }.map(\.name) + $0.surplus + $0.spares }
+        immovablePods = try await ImmovablePods.warnings(on: drained, of: cluster, in: repository, world)
     }
 
     package var isEmpty: Bool { unfinished == nil && groups.allSatisfy(\.isEmpty) }

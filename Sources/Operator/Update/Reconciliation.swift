@@ -39,6 +39,9 @@ package struct Reconciliation {
             world
         )
         try await rollout.submit(to: rule)
+        if !self.options.isCloudOnly {
+            try await rollout.findImmovablePods(of: request.cluster, in: request.repository, world)
+        }
         self.rollout = rollout
         planned.rollout = rollout
         changes = planned

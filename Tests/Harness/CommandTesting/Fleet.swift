@@ -406,13 +406,14 @@ actor Fleet: MachineControl {
             start("agent-\(node)", on: node, ["ownerReferences": [["kind": "DaemonSet"]]])
         }
         let free = nodes.filter { !$1.isCordoned && machines[$0]?.isReady == true && machines[$0]?.found.role == .node }
+        let web: JSONValue = ["labels": ["app": "web"], "ownerReferences": [["kind": "ReplicaSet"]]]
         var pods = pods
         for index in pods.indices where pods[index] == nil {
             let node = free.keys.sorted().min { a, b in pods.count { $0 == a } < pods.count { $0 == b } }
             guard let node else { return }
             pods[index] = node
             let name = "web-\(index)"
-            start(names.contains(name) ? "\(name)-\(ticks)" : name, on: node, ["labels": ["app": "web"]])
+            start(names.contains(name) ? "\(name)-\(ticks)" : name, on: node, web)
         }
     }
 

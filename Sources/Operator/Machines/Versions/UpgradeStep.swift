@@ -26,10 +26,12 @@ package struct UpgradeStep: Sendable, Equatable {
         return parts.joined(separator: ", ")
     }
 
+    /// Whether every machine is drained for it.
+    package var drains: Bool { old.runtime != new.runtime || old.served.minor != new.served.minor }
+
     /// What it does to machines.
     package var cost: String {
-        if old.runtime != new.runtime { return "replace" }
-        if old.served.minor != new.served.minor { return "drain" }
+        if drains { return old.runtime == new.runtime ? "drain" : "replace" }
         if old.served != new.served { return "restart Kubernetes" }
         return old.kubernetes == new.kubernetes ? "restart etcd" : "restart the control plane"
     }

@@ -13,7 +13,7 @@ package struct UpgradeWalk {
     package let steps: [UpgradeStep]
     /// How to leave the state in which the walk ends, if the upgrade is then unfinished.
     package let advice: [String]
-    /// What the machines lack for the release at which the walk ends.
+    /// What the machines lack for the release at which the walk ends, and the pods that its drains cannot move.
     package let warnings: [String]
     /// Since when the API servers have counted the use of removed APIs.
     package let notes: [String]
@@ -112,6 +112,9 @@ extension ClusterUpgrade {
             + RemovedSettings.warnings(for: declaration.cluster, in: path.end.kubernetes, serving: path.end.served)
             + use.warnings
         if let first = path.steps.first { warnings += try await unasked(before: first.new, after: start) }
+        if path.steps.contains(where: \.drains) {
+            warnings += try await ImmovablePods.warnings(on: nil, of: declaration.cluster, in: repository, world)
+        }
         let patches = Set(PatchRelease.all(for: declaration.cluster, etcd: declaration.versions.etcd).map { $0.title })
         if !patches.isEmpty, location != Channel.disabled.name {
             let titles = patches.sorted().joined(separator: ", ")
