@@ -12,6 +12,8 @@ import Testing
 /// How protokube moves the replicas of the cluster's DNS.
 @Suite struct DNSPlacementTests {
     /// An API server with the DNS Deployment; its nodes are control planes if named `cp…`, and tainted if `gpu…`.
+    ///
+    /// `site` is a control plane that runs pods, `sick` is ready with a fault, `off` is silent, and `back` has just returned.
     private final class Cluster: HTTPClient {
         struct State: Sendable {
             var nodes: [String]
@@ -60,6 +62,7 @@ import Testing
                 state.deletions += 1
                 state.stale.remove(index)
                 state.unready.remove(index)
+                if !state.choices.isEmpty { state.places[index] = state.choices.removeFirst() }
             }
             if path.hasSuffix("/pods") {
                 let now = state
@@ -90,7 +93,14 @@ import Testing
             let taint: JSONValue = ["key": .string(key), "effect": "NoSchedule"]
             let taints: [JSONValue] = name.hasPrefix("cp") || name.hasPrefix("gpu") ? [taint] : []
             let spec: JSONValue = ["taints": .array(taints)]
-            return ["metadata": ["name": .string(name)], "spec": spec, "status": status(isReady: true)]
+            let labels: JSONValue = name == "site" ? ["node-role.kubernetes.io/control-plane": ""] : [:]
+            var ready: JSONValue = ["type": "Ready", "status": name == "off" ? "Unknown" : "True"]
+            if name == "back" { ready["lastTransitionTime"] = "1970-01-01T01:00:00Z" }
+            let fault: JSONValue = ["type": "MachineUnhealthy", "status": name == "sick" ? "True" : "False"]
+            return [
+                "metadata": ["name": .string(name), "labels": labels], "spec": spec,
+                "status": ["conditions": [ready, fault]],
+            ]
         }
 
         private static func pod(_ index: Int, on node: String, isReady: Bool) -> JSONValue {
@@ -130,6 +140,31 @@ import Testing
         #expect(end.deployment["metadata"]?["annotations"]?["kopslite.io/dns-moves"]?.string == "0")
     }
 
+    @Test(arguments: [(["site", "site"], "a"), (["a", "a"], "site"), (["a", "b"], "site")])
+    func aControlPlaneThatRunsPodsKeepsOneReplica(places: [String], choice: String) async throws {
+        let end = try await outcome(Cluster.State(nodes: ["site", "a", "b"], places: places, choices: [choice]))
+        #expect(end.places == [choice, places[1]] && end.evictions == 1)
+    }
+
+    @Test func replicasLeaveAWorkerWithAFault() async throws {
+        let end = try await outcome(
+            Cluster.State(nodes: ["site", "sick"], places: ["site", "sick"], choices: ["site"])
+        )
+        #expect(end.places == ["site", "site"] && end.evictions == 1)
+    }
+
+    @Test(arguments: [(3630.0, 0), (3670, 1)])
+    func aWorkerThatIsBackGetsTheTimeToReportAFault(time: Double, evictions: Int) async throws {
+        let state = Cluster.State(nodes: ["site", "back"], places: ["site", "site"], choices: ["back"])
+        #expect(try await outcome(state, nodesAge: time).evictions == evictions)
+    }
+
+    @Test(arguments: [["off", "off"], ["cp", "off"]])
+    func aSilentNodeLosesAReplicaOnlyIfNoOtherServes(places: [String]) async throws {
+        let end = try await outcome(Cluster.State(nodes: ["cp", "off"], places: places, choices: ["cp", "cp"]))
+        #expect(end.places == ["cp", "off"] && end.deletions == (places[0] == "off" ? 1 : 0))
+    }
+
     @Test func nothingMovesToANodeThatHasJustRegistered() async throws {
         let state = Cluster.State(nodes: ["cp", "a"], places: ["cp", "cp"], choices: ["a", "a"])
         #expect(try await outcome(state, nodesAge: 2).evictions == 0)
@@ -143,6 +178,9 @@ import Testing
     @Test func nothingMovesWithoutABetterPlaceOrWhileAReplicaIsNotReady() async throws {
         let states = [
             Cluster.State(nodes: ["cp"], places: ["cp", "cp"]),
+            Cluster.State(nodes: ["site", "a", "b"], places: ["site", "a"]),
+            Cluster.State(nodes: ["site", "sick"], places: ["site", "site"]),
+            Cluster.State(nodes: ["cp", "sick", "a"], places: ["cp", "a"]),
             Cluster.State(nodes: ["cp", "gpu"], places: ["cp", "cp"]),
             Cluster.State(nodes: ["cp1", "cp2", "cp3", "a"], places: ["cp1", "a"]),
             Cluster.State(nodes: ["cp", "a"], places: ["cp", "a"], unready: [1]),

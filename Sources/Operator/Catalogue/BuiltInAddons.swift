@@ -60,6 +60,7 @@ extension Catalogue {
             $0[KubeDNSSpec.zone(of: $1.key)] = $1.value
         }
         let corefile = spec.kubeDNS?.externalCoreFile.map(Corefile.init)
+        let avoidsControlPlane = cluster.etcd.etcdMembers.count <= 1 && !spec.schedulesOnControlPlanes
         var dns: JSONValue = [
             "image": .string(config.image(of: "kube-dns", in: release)),
             // A file repository with an image for DNS may be all that the machines reach.
@@ -75,8 +76,8 @@ extension Catalogue {
             "hasHealth": .bool(corefile?.has("health") ?? true), "hasReady": .bool(corefile?.has("ready") ?? true),
             "localZones": [.string(config.network.dnsDomain), "in-addr.arpa", "ip6.arpa"],
             "dnsmasqServers": .array(servers.map { .string($0.replacing(":", with: "#")) }),
-            "replicaWeight": .int(cluster.etcd.etcdMembers.count > 1 ? 100 : max(50 / max(replicas, 1), 1)),
-            "hasOneControlPlane": .bool(cluster.etcd.etcdMembers.count <= 1),
+            "replicaWeight": .int(avoidsControlPlane ? max(50 / max(replicas, 1), 1) : 100),
+            "avoidsControlPlane": .bool(avoidsControlPlane),
             "disruptionBudgetAPI": .string(release.disruptionBudgetAPI),
         ]
         dns["spreadsOverZones"] = .bool(cluster.heritage != nil)

@@ -33,7 +33,7 @@ extension ClusterValidation {
         guard let workloads = observation.workloads, let stray = strayReplica, stray.isGivenUp else { return [] }
         let fault =
             "keeps \(stray.text), because the scheduler takes no other node, so names may not resolve while that"
-            + " machine is down; make room on a worker, and delete the pod"
+            + " machine is down; make room on another node, and delete the pod"
         return [SystemWorkloads.problem(workloads.dns, fault)]
     }
 

@@ -4,7 +4,7 @@ import Eviction
 import FoundationEssentials
 import KubeAPI
 
-/// Moves the replicas of the cluster's DNS off the control plane and apart, one at a time and while all are ready.
+/// Moves the replicas of the cluster's DNS to their places, one at a time and while all are ready.
 ///
 /// It replaces those with outdated name servers in the same way.
 struct DNSPlacementStep: Step {
@@ -19,7 +19,7 @@ struct DNSPlacementStep: Step {
     var now: @Sendable () -> Date = { Date() }
 
     let name = "dns-placement"
-    let activity = "spreading the DNS replicas over the workers"
+    let activity = "spreading the DNS replicas over the nodes"
     let patience: Duration = .seconds(120)
     let isEssential = false
     /// Short where it is cheap to go through the nodes, because `validate` waits for the moves.
@@ -56,11 +56,11 @@ struct DNSPlacementStep: Step {
             return
         }
         // It serves nobody, and the disruption budget would refuse if all replicas crash.
-        if let pod = placement.stale.first(where: { !$0.isReady }) {
+        if let pod = placement.stale.first(where: { !$0.isReady }) ?? placement.abandoned {
             try await client.delete("/api/v1/namespaces/kube-system/pods/\(pod.objectName)")
             return
         }
-        let misplaced = placement.isGivenUp ? .none : placement.misplaced
+        let misplaced = placement.isGivenUp || nodes.contains(where: hasJustReturned) ? .none : placement.misplaced
         guard placement.isSettled, let pod = placement.stale.first ?? misplaced else { return }
         guard !nodes.contains(where: isStarting) else { return }
         var patch: JSONValue = placement.stale.isEmpty ? Self.patch(recording: placement.recordAfterMove) : [:]
@@ -81,8 +81,19 @@ struct DNSPlacementStep: Step {
 
     /// A node that has just registered is starting the pods that have waited for it, and may not have DNS' image yet.
     private func isStarting(_ node: JSONValue) -> Bool {
-        let registered = node["metadata"]?["creationTimestamp"]?.string.flatMap { try? Date($0, strategy: .iso8601) }
-        return registered.map { abs(now().timeIntervalSince($0)) < 7 } == true
+        Self.date(node["metadata"]?["creationTimestamp"]).map { abs(now().timeIntervalSince($0)) < 7 } == true
+    }
+
+    /// A worker that is back is ready before its nodeup reports a fault, which takes 45 s for a lost address.
+    private func hasJustReturned(_ node: JSONValue) -> Bool {
+        guard node.isReady, !node.isControlPlane, let ready = Self.date(node.readyCondition?["lastTransitionTime"]),
+            let registered = Self.date(node["metadata"]?["creationTimestamp"])
+        else { return false }
+        return ready.timeIntervalSince(registered) > 120 && abs(now().timeIntervalSince(ready)) < 60
+    }
+
+    private static func date(_ value: JSONValue?) -> Date? {
+        value?.string.flatMap { try? Date($0, strategy: .iso8601) }
     }
 
     private static func patch(recording record: String) -> JSONValue {

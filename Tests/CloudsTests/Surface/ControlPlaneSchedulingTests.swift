@@ -49,6 +49,20 @@ struct ControlPlaneSchedulingTests {
         #expect(try config(of: .node, in: closed) == config(of: .node, in: open))
     }
 
+    @Test(arguments: [("", "40s"), (", kubeControllerManager: {nodeMonitorGracePeriod: 55s}", "55s")])
+    func aSiteNoticesADeadNodeWithinAMinute(stated: String, period: String) throws {
+        let fields = "allowSchedulingOnControlPlanes: true, nodeLoadBalancer: {enabled: true}\(stated)"
+        let cluster = try SampleSpecs.resolved(fields, in: "metal")
+        let renderer = GenerationRenderer(
+            cluster: cluster,
+            declared: [:],
+            keys: PublishedKeys(),
+            lock: AssetLock(assets: [])
+        )
+        let flags = try renderer.config(of: cluster.groups[0]).flags["kube-controller-manager"]
+        #expect(flags?["node-monitor-grace-period"] == period)
+    }
+
     @Test func theOperatorsReservationsStay() throws {
         let cases: [(kubelet: JSONValue, reserved: String)] = [
             (["anonymousAuth": false], "cpu=100m,memory=384Mi"),

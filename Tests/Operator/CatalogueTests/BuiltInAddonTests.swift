@@ -124,6 +124,14 @@ struct BuiltInAddonTests {
         #expect(try all(fields).contains(text) && !all("").contains(text))
     }
 
+    @Test(arguments: [false, true]) func dnsAvoidsTheControlPlaneUnlessThatRunsPods(runsPods: Bool) throws {
+        let cluster = try SampleSpecs.resolved("allowSchedulingOnControlPlanes: \(runsPods)")
+        let affinity = try Self.addons(of: cluster).last?.objects.last?.member(at: "spec.template.spec.affinity")
+        #expect(affinity?.object?.keys.sorted() == [runsPods ? "podAffinity" : "nodeAffinity", "podAntiAffinity"])
+        let repelling = affinity?.member(at: "podAntiAffinity.preferredDuringSchedulingIgnoredDuringExecution")
+        #expect(repelling?.array?.map { $0["weight"]?.wholeNumber } == (runsPods ? [100] : [25, 100]))
+    }
+
     @Test func aPatchLastsThroughAnUpgrade() throws {
         let patch =
             "addonOverrides: [{name: kube-dns, patches: [{target: {kind: Deployment}, patch: {spec: {minReadySeconds: 7}}}]}]"

@@ -17,6 +17,9 @@ import Testing
     private func validate(_ change: (inout TestSystem) -> Void) async throws -> Bench.Result {
         let bench = try await ValidateTests().healthy()
         bench.kube.nodes[1]["metadata"]?["labels"] = ["node-role.kubernetes.io/control-plane": ""]
+        bench.kube.nodes[1]["spec"] = [
+            "taints": [["key": "node-role.kubernetes.io/control-plane", "effect": "NoSchedule"]]
+        ]
         var system = TestSystem(nodes: Self.nodes)
         change(&system)
         bench.kube.system = system
@@ -88,6 +91,17 @@ import Testing
             if isTended { system.deployments["coredns"]?["metadata"]?["annotations"] = ["kopslite.io/dns-moves": "0"] }
         }
         #expect(result.code == (isTended ? 2 : 0), "\(result.text)")
+    }
+
+    @Test(arguments: [false, true]) func aPendingPodFailsNothingIfItIsOptional(isOptional: Bool) async throws {
+        let result = try await validate { system in
+            var pod = TestSystem.pod("metrics-server-a", app: "metrics-server", on: Self.control)
+            pod["spec"]?["priorityClassName"] = "system-cluster-critical"
+            pod["status"] = ["phase": "Pending"]
+            if isOptional { pod["metadata"]?["labels"]?["kopslite.io/optional"] = "true" }
+            system.pods["metrics-server-a"] = pod
+        }
+        #expect(result.code == (isOptional ? 0 : 2), "\(result.text)")
     }
 
     @Test(.tier(.integration)) func aRollingUpdateDrainsNothingWhileDNSIsMissing() async throws {

@@ -105,12 +105,19 @@ spec:
         $then: ${spec.kubeDNS.affinity}
         $else:
           nodeAffinity:
+            $if: "!spec.allowSchedulingOnControlPlanes"
             preferredDuringSchedulingIgnoredDuringExecution:
             - weight: 100
               preference:
                 matchExpressions:
                 - {key: node-role.kubernetes.io/control-plane, operator: DoesNotExist}
                 - {key: node-role.kubernetes.io/master, operator: DoesNotExist}
+          # A control plane that runs pods attracts the first replica by its scheduler's pod. That one then repels twice as much.
+          podAffinity:
+            $if: spec.allowSchedulingOnControlPlanes
+            preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm: {labelSelector: {matchLabels: {k8s-app: kube-scheduler}}, topologyKey: kubernetes.io/hostname}
           # The scheduler rates the two kinds of affinity separately and alike, so on its own the first would not outweigh the
           # second. An only control plane therefore also repels by its scheduler's pod, and more than all other replicas on one
           # worker do, each of which counts twice: by its own term and by the new pod's.
@@ -118,7 +125,7 @@ spec:
             preferredDuringSchedulingIgnoredDuringExecution:
             - weight: ${dns.replicaWeight}
               podAffinityTerm: {labelSelector: {matchLabels: {k8s-app: kube-dns}}, topologyKey: kubernetes.io/hostname}
-            - $if: dns.hasOneControlPlane
+            - $if: dns.avoidsControlPlane
               weight: 100
               podAffinityTerm: {labelSelector: {matchLabels: {k8s-app: kube-scheduler}}, topologyKey: kubernetes.io/hostname}
       topologySpreadConstraints:

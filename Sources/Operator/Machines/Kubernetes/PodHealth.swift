@@ -6,9 +6,14 @@ package import Core
 package enum PodHealth {
     private static let criticalClasses = ["system-cluster-critical", "system-node-critical"]
 
-    /// Whether a pod, or a template of pods, has a priority class of the system.
+    /// Whether a pod, or a template of pods, is required for its priority class.
     static func isCritical(_ pod: JSONValue) -> Bool {
-        criticalClasses.contains(pod["spec"]?["priorityClassName"]?.string ?? "")
+        criticalClasses.contains(pod["spec"]?["priorityClassName"]?.string ?? "") && !isOptional(pod)
+    }
+
+    /// Whether a label says that the cluster works without it, whatever its namespace and its priority.
+    private static func isOptional(_ pod: JSONValue) -> Bool {
+        pod["metadata"]?["labels"]?["kopslite.io/optional"] == "true"
     }
 
     /// What is wrong with a pod; `nil` if it works or is not required.
@@ -18,7 +23,8 @@ package enum PodHealth {
         let priority = pod["spec"]?["priorityClassName"]?.string ?? ""
         let isCritical = Self.isCritical(pod)
         let phase = pod["status"]?["phase"]?.string ?? "Unknown"
-        guard namespace == "kube-system" || isCritical, phase != "Succeeded", !isSuperseded(pod) else { return nil }
+        guard namespace == "kube-system" && !isOptional(pod) || isCritical, phase != "Succeeded", !isSuperseded(pod)
+        else { return nil }
         guard let fault = fault(of: pod, phase: phase) else { return nil }
         return .init(
             kind: "Pod",

@@ -110,6 +110,11 @@ struct GenerationRenderer {
         config.secretDigests = keys.secretDigests[role]
         if role == .controlPlane {
             if spec.schedulesOnControlPlanes { ControlPlaneReservation.reserve(in: &config) }
+            // Services use a dead node's pods for this long and five seconds more. From 1.32 on, the default is 50 s.
+            let (controllers, grace) = ("kube-controller-manager", "node-monitor-grace-period")
+            if spec.hasNodeBalancer, spec.schedulesOnControlPlanes, config.flags[controllers]?[grace] == nil {
+                config.flags[controllers, default: [:]][grace] = "40s"
+            }
             config.keysetRevisions = keys.keysetRevisions
             config.readerKeys = keys.readerKeys
             config.controlPlane = try controlPlane(config, of: group)
