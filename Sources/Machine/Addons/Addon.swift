@@ -41,7 +41,11 @@ public struct Addon: Sendable, Equatable {
     /// The add-on with a key, from its JSON in a generation.
     package init(key: String, json: [UInt8]) throws {
         let (origin, name) = Origin.split(key)
-        self.init(name: name, objects: try JSONValue(parsing: json).array ?? [])
+        self.init(
+            name: name,
+            objects: origin == .catalogue
+                ? try SuccessionBridge.objects(in: json) : try JSONValue(parsing: json).array ?? []
+        )
         self.origin = origin
     }
 

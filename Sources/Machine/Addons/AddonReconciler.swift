@@ -104,15 +104,20 @@ package struct AddonReconciler: Sendable {
         _ observe: @escaping @Sendable (Event) async -> Void
     ) async throws -> Outcome {
         let course: TrialRun.Course?
+        var (addon, obstacle) = (addon, String?.none)
         do {
             let time = Int(now().timeIntervalSince1970)
             course = try await trials?.course(of: addon, recorded: record, at: set.revision, now: time)
+            addon.objects = course?.objects ?? addon.objects
+            let succession = Succession(cluster: cluster)
+            if addon.origin == .catalogue, course == nil, !isDryRun {
+                obstacle = try await succession.obstacle(to: addon, after: record?.references ?? [])
+            }
+            if obstacle != nil { addon.objects = try await succession.holdingPolicies(of: addon.objects) }
         } catch {
             try Task.checkCancellation()
             return Outcome(key: addon.key, failure: .transient("its pods cannot be looked after: \(error)"))
         }
-        var addon = addon
-        addon.objects = course?.objects ?? addon.objects
         let writer = ObjectWriter(of: addon, for: self)
         let applier = AddonApplier(target: writer, clock: clock, patience: patience)
         var results = try await applier.apply([addon], progress: { await observe(.progress($0)) })
@@ -124,6 +129,8 @@ package struct AddonReconciler: Sendable {
         (outcome.isOnTrial, outcome.isMoving) = (course != nil, course?.isMoving == true)
         if case .failed(let reason, let isTransient) = results[0].outcome {
             outcome.failure = isTransient ? .transient(reason) : .permanent(reason)
+        } else if let obstacle {
+            (outcome.failure, outcome.health) = (.transient(obstacle), .degraded)
         } else if !set.isPartial, !outcome.isOnTrial {
             await prune(record?.references ?? [], rules: addon.pruneRules, with: pruner, after: writer, into: &outcome)
         }

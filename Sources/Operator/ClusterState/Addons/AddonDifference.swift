@@ -35,7 +35,7 @@ struct AddonDifference {
     }
 
     private static func objects(in json: [UInt8]?) -> [(id: KubeAPI.ObjectReference, object: JSONValue)] {
-        ((try? JSONValue(parsing: json ?? []))?.array ?? []).compactMap { object in
+        ((try? SuccessionBridge.objects(in: json ?? [])) ?? []).compactMap { object in
             (try? KubeAPI.ObjectReference(object)).map { ($0, object) }
         }
     }

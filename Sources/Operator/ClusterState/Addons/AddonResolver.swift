@@ -170,11 +170,8 @@ package struct AddonResolver {
                 } else {
                     let (objects, files) = try await render(addon, recipe, locked: old.entry?.files ?? [])
                     entry.files = files
-                    result.published.manifests[key] = try manifest(
-                        of: objects,
-                        from: "the add-on \(addon.name)",
-                        &entry
-                    )
+                    let json = try manifest(of: objects, from: "the add-on \(addon.name)", &entry)
+                    result.published.manifests[key] = try SuccessionBridge.manifest(json, after: old.manifest)
                 }
             } catch let failure as Failure where AddonFiles.isUnread(failure) {
                 guard isUrgent, let kept = old.entry, let manifest = old.manifest else { throw failure }
