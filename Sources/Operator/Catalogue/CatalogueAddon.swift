@@ -35,6 +35,7 @@ package struct CatalogueAddon: Sendable {
         var interpolator = Interpolator(parameters: parameters)
         interpolator.parameters["settings"] = settings
         interpolator.parameters["release"] = release
+        interpolator.parameters["notices"] = entry.notices(in: override)
         interpolator.parameters["let"] = interpolator.filled(entry.document["let"])
         func part(_ name: String) -> JSONValue? { interpolator.filled(entry.document[name]) }
         func remarks(_ name: String) -> [SpecProblem] {

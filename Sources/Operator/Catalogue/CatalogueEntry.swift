@@ -51,6 +51,24 @@ struct CatalogueEntry: Sendable {
         return settings
     }
 
+    /// For each member of `notices`, whether one of its patterns matches a line `PATH=VALUE` of an override.
+    func notices(in override: AddonOverride?) -> JSONValue {
+        func lines(of value: JSONValue, at path: [String]) -> [String] {
+            if let elements = value.array { return elements.flatMap { lines(of: $0, at: path) } }
+            if let members = value.object, !members.isEmpty {
+                return members.flatMap { lines(of: $1, at: path + [$0]) }
+            }
+            return ["\(path.joined(separator: "."))=\(value.scalarText ?? "")"]
+        }
+        let stated = override.map { lines(of: $0.document, at: []) } ?? []
+        return .object(
+            (document["notices"]?.object ?? [:]).mapValues { patterns in
+                let expressions = (patterns.array ?? []).compactMap { try? Regex($0.string ?? "").ignoresCase() }
+                return .bool(expressions.contains { expression in stated.contains { $0.contains(expression) } })
+            }
+        )
+    }
+
     /// The settings that it does not take.
     func problems(of stated: JSONValue, below prefix: String = "", at path: SpecPath) -> [SpecProblem] {
         CloudSettings(stated.object ?? [:]).values.sorted { $0.key < $1.key }.flatMap { key, value -> [SpecProblem] in

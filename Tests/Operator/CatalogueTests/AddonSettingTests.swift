@@ -68,4 +68,24 @@ struct AddonSettingTests {
         let whole = String(decoding: try recipe(of: name, fields, in: cloud, found: found).encoded(), as: UTF8.self)
         #expect(texts.filter { !whole.contains($0) } == [])
     }
+
+    @Test(arguments: [
+        ("values: {}", true), ("values: {persistence: {enabled: false}}", true),
+        ("values: {deployment: {podLabels: {site: shop.acme.com}}}", true),
+        ("patches: [{target: {kind: DaemonSet}, patch: {spec: {minReadySeconds: 3}}}]", true),
+        ("values: {deployment: {replicas: 2}}", false), ("values: {deployment: {replicas: 0}}", false),
+        ("values: {deployment: {kind: Deployment}}", false), ("values: {persistence: {enabled: true}}", false),
+        ("values: {certificatesResolvers: {le: {acme: {email: a@example.com}}}}", false),
+        ("values: {additionalArguments: ['--certificatesresolvers.le.acme.tlschallenge=true']}", false),
+        ("values: {env: [{name: TRAEFIK_CERTIFICATESRESOLVERS_LE_ACME_EMAIL, value: a@example.com}]}", false),
+        ("values: {ports: {web: {hostPort: 80}}}", false), ("values: {service: {spec: {type: ClusterIP}}}", false),
+        ("patches: [{target: {kind: Deployment}, patch: {spec: {minReadySeconds: 3}}}]", false),
+    ])
+    func traefikRunsOnEveryNodeUnlessItsOverrideRulesThatOut(override: String, isOnEveryNode: Bool) throws {
+        let fields = "traefik: {enabled: true}, addonOverrides: [{name: traefik, \(override)}]"
+        let values = try recipe(of: "traefik", "nodeLoadBalancer: {enabled: true}, \(fields)", in: "metal")["values"]
+        #expect(values?.member(at: "deployment.kind")?.string == (isOnEveryNode ? "DaemonSet" : nil))
+        #expect(values?.member(at: "service.spec.externalTrafficPolicy")?.string == (isOnEveryNode ? "Local" : nil))
+        #expect(try recipe(of: "traefik", fields, in: "metal")["values"] == ["global": ["checkNewVersion": false]])
+    }
 }

@@ -8,7 +8,7 @@ import NodeAPI
 extension CatalogueEntry {
     /// The members that are taken as they are, and those that are filled in.
     private static let fixedMembers: Set<String> = [
-        "choices", "clouds", "consecutiveMinors", "default", "field", "files", "name", "releases", "reloads",
+        "choices", "clouds", "consecutiveMinors", "default", "field", "files", "name", "notices", "releases", "reloads",
         "settings", "source", "withoutProtocols",
     ]
     private static let filledMembers: Set<String> = [
@@ -21,6 +21,7 @@ extension CatalogueEntry {
     func faults(with shared: JSONValue) -> [String] {
         var check = NotationCheck(parameters: shared)
         check.parameters["settings"] = settings(in: [:])
+        check.parameters["notices"] = notices(in: nil)
         let releases = (document["releases"]?.array ?? []) + [document["otherReleases"] ?? [:]]
         check.parameters["release"] = .object(releases.reduce(into: [:]) { $0.merge($1.object ?? [:]) { $1 } })
         // One member of `let` cannot use another.
@@ -45,6 +46,8 @@ extension CatalogueEntry {
         for chain in document["needs"]?["chains"]?.array ?? [] where AddonChain(document: chain) == nil {
             found.append("a chain needs a name, a table, a hook, a namespace and a container")
         }
+        let patterns = (document["notices"]?.object ?? [:]).values.flatMap { Self.texts(in: $0) }
+        found += patterns.filter { (try? Regex($0)) == nil }.map { "\($0) is no regular expression" }
         if name.isEmpty || field.isEmpty { found.append("an entry needs a name and a field") }
         return found.map { "\(name): \($0)" }
     }

@@ -11,7 +11,20 @@ otherReleases:
   files: ["traefik-${version}.tgz"]
 settings:
   enabled:
+notices:
+  # What suits no pod on every node, or no Service with a traffic policy.
+  ownLayout:
+  - ^values\.deployment\.(replicas=|kind=Deployment)
+  - ^values\.(persistence\.enabled|autoscaling\.enabled|hostNetwork)=true
+  - ^values\..*\.(persistentVolumeClaim\.|hostPort=[1-9])
+  - certificatesResolvers[._].+[._]acme
+  # The chart refuses a DaemonSet with any such argument.
+  - ^values\.additionalArguments=.*\.acme\.
+  - ^values\.updateStrategy\.type=Recreate
+  - ^values\.service\.spec\.type=(ClusterIP|NodePort)
+  - '^patches\.[\s\S]*kind"?(=|: *)"?Deployment'
 let:
+  isOnEveryNode: {$if: cluster.hasNodeBalancer && !notices.ownLayout, $then: true}
   sharesPort: {$if: cluster.hasNodeBalancer && cluster.apiPort == 443, $then: true}
 warnings:
 - $if: let.sharesPort
@@ -26,6 +39,20 @@ refusals:
   remedy: choose another spec.kubeAPIServer.securePort, such as 6443
 values:
   global: {checkNewVersion: false}
-  ports: {websecure: {exposedPort: {$if: let.sharesPort, $then: 8443}}}
+  ports:
+    # A pod that ends takes connections until kube-proxy has dropped it.
+    web: {transport: &ending {$if: let.isOnEveryNode, lifeCycle: {requestAcceptGraceTimeout: 3s}}}
+    websecure: {transport: *ending, exposedPort: {$if: let.sharesPort, $then: 8443}}
+  $merge:
+    $if: let.isOnEveryNode
+    # A node's address is closed without its own pod, which therefore yields to no taint and to no other pod.
+    deployment: {kind: DaemonSet, podLabels: {kopslite.io/optional: "true"}}
+    service: {spec: {externalTrafficPolicy: Local}}
+    tolerations: [{operator: Exists}]
+    priorityClassName: system-cluster-critical
+    # After a restart of kubelet, a pod is not ready for up to one period.
+    readinessProbe: {initialDelaySeconds: 5, periodSeconds: 1, failureThreshold: 10}
+    # Each pod stays until its successor is ready, and the successor on a dead node would use up a smaller surge.
+    updateStrategy: {rollingUpdate: {maxSurge: 100%}}
 objects:
 - {apiVersion: v1, kind: Namespace, metadata: {name: traefik}}

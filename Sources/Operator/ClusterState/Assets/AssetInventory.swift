@@ -166,12 +166,13 @@ package struct AssetInventory {
 
     /// Images for workloads that machines load at boot, since they may not reach a registry.
     ///
-    /// Of these, control planes without ordinary pods run only that of `validate --deep`.
+    /// Of these, control planes without ordinary pods run only that of `validate --deep`, unless they serve Ingresses.
     private func preloaded(on role: InstanceRole) -> [String] {
         let annotations = cluster.cluster.metadata.annotations
         let images = (annotations[Self.preloadAnnotation] ?? "").split(separator: ",")
             .map { $0.trimmingCharacters(in: .whitespaces) }
-        guard role == .controlPlane, !cluster.cluster.spec.schedulesOnControlPlanes else { return images }
+        let spec = cluster.cluster.spec
+        guard role == .controlPlane, !spec.schedulesOnControlPlanes, !spec.hasNodeBalancer else { return images }
         return images.filter { $0 == annotations[TrafficOptions.imageAnnotation] }
     }
 }
