@@ -30,7 +30,7 @@ struct InitCommand: ContextCommand {
     var ignore: [String] = []
     @Option(help: "How long to wait for the cluster to become ready once the machine is set up; defaults to 10m.")
     var wait: DurationArgument?
-    @Flag(help: "Also serve claims, LoadBalancers and Ingresses; the API then has the port 6443.")
+    @Flag(help: "Also serve claims, LoadBalancers, Ingresses and metrics; the API then has the port 6443.")
     var withAddons = false
     @Option(help: "Recover the machine from a file of etcd export, or from the URL that was its backupStore.")
     var from: String?

@@ -51,3 +51,16 @@ patches:
             - --metric-resolution=15s
             volumeMounts: [{name: tls, mountPath: /srv/tls, readOnly: true}]
           volumes: [{name: tls, secret: {secretName: metrics-server-tls}}]
+# A small site may have no other node and little room, and is valid before the first metrics are there.
+- $if: spec.allowSchedulingOnControlPlanes
+  target: {kind: Deployment}
+  patch:
+    spec:
+      template:
+        metadata: {labels: {kopslite.io/optional: "true"}}
+        spec:
+          tolerations: ${cluster.tolerations}
+          containers:
+          - name: metrics-server
+            readinessProbe: {initialDelaySeconds: 5, periodSeconds: 2, failureThreshold: 15}
+            resources: {requests: {cpu: 25m, memory: 70Mi}}

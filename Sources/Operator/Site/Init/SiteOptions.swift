@@ -3,10 +3,10 @@ package import Update
 
 /// What an operator has chosen for the machine that becomes a whole cluster.
 package struct SiteOptions {
-    /// The fields that ``hasAddons`` stands for.
+    /// The fields that ``hasAddons`` stands for; only the last cannot be set in a running cluster.
     package static let addonFields = [
         "localPathProvisioner.enabled=true", "nodeLoadBalancer.enabled=true", "traefik.enabled=true",
-        "kubeAPIServer.securePort=6443",
+        "metricsServer.enabled=true", "kubeAPIServer.securePort=6443",
     ]
 
     /// Each is `nil` for the default.
