@@ -11,7 +11,7 @@ import Testing
     private let api = FakeAPI()
 
     private func step(decides: Bool = true) -> NodeLabelsStep {
-        NodeLabelsStep(nodeState: fixture.nodeState, api: api, decides: { decides })
+        NodeLabelsStep(nodeState: fixture.nodeState, api: api, decides: { decides }, membership: { [:] })
     }
 
     private static let role = "node-role.kubernetes.io"

@@ -109,11 +109,13 @@ struct ClusterState: Sendable {
         }
     }
 
-    /// The instance group of each machine that an autoscaling group has launched.
+    /// The instance group of each machine that an operator has enrolled, or an autoscaling group has launched.
     func groups(_ keys: NodeState) async throws -> [String: String] {
-        guard try await keys.inputs().config.facts.launching.roster == .cloud else { return [:] }
+        let isEnrolled = try await keys.inputs().config.facts.launching.roster == .enrollment
         return try await reaching {
-            try await MachineAddresses(store: authenticated($0, with: keys), layout: layout).groups()
+            let list = MachineAddresses(store: authenticated($0, with: keys), layout: layout)
+            guard isEnrolled else { return try await list.groups() }
+            return try await list.hosts().reduce(into: [:]) { $0[$1.name] = $1.group }
         }
     }
 

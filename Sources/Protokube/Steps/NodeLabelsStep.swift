@@ -2,6 +2,7 @@
 import Addons
 import Core
 import Eviction
+import KubeAPI
 import NodeAPI
 import NodeBuilders
 import StateStore
@@ -9,6 +10,7 @@ import StateStore
 /// Keeps the labels and taints that each instance group declares on its registered nodes.
 ///
 /// kubelet sets them only when it registers, and may not set some labels on its own node, such as the role.
+/// A running enrolled machine gets a taint that evicts pods only from a rolling update, which drains it first.
 ///
 /// - Source: the admission plugin NodeRestriction, in Kubernetes' documentation.
 struct NodeLabelsStep: Step {
@@ -16,8 +18,8 @@ struct NodeLabelsStep: Step {
     let api: any ControlPlaneAPI
     /// Whether this machine is the one that labels the nodes.
     let decides: @Sendable () -> Bool
-    /// The groups of the machines that are not named after them.
-    var membership: @Sendable () async throws -> [String: String] = { [:] }
+    /// The recorded group of each machine, where the spec does not name the machines; any other node is left alone.
+    let membership: @Sendable () async throws -> [String: String]
 
     let name = "node-labels"
     let activity = "waiting for this machine's node to register"
@@ -28,22 +30,18 @@ struct NodeLabelsStep: Step {
     func converge(_ observer: any StepObserver) async throws {
         guard decides() else { return }
         let inputs = try await nodeState.inputs()
-        let groups = try Self.marks(in: inputs.config)
         let nodes = try await asked("the nodes could not be listed") { try await api.nodes() }
-        let membership = try await membership()
-        var names: Set<String> = []
-        for node in nodes {
-            guard let name = node["metadata"]?["name"]?.string else { continue }
-            names.insert(name)
-            let group =
-                name == inputs.boot.instance
-                ? inputs.boot.instanceGroup : membership[name] ?? WellKnownName.group(ofMachine: name)
-            guard let marks = group.flatMap({ groups[$0] }),
-                let patch = try NodeMarking(marks: marks, generation: inputs.followed.number).patch(of: node)
-            else { continue }
-            try await asked("node \(name) could not be labelled") { try await api.change(node: name, by: patch) }
+        // This machine knows its own group, also while the store cannot be read.
+        let own = nodes.first { $0.objectName == inputs.boot.instance }
+        if let own { try await mark(own, asOf: inputs.boot.instanceGroup, inputs) }
+        let others = nodes.filter { $0.objectName != inputs.boot.instance }
+        let isNamed = inputs.config.facts.launching.namesMachines
+        let recorded = isNamed || others.isEmpty ? [:] : try await membership()
+        for node in others {
+            let group = isNamed ? WellKnownName.group(ofMachine: node.objectName) : recorded[node.objectName]
+            if let group { try await mark(node, asOf: group, inputs) }
         }
-        guard names.contains(inputs.boot.instance) else {
+        guard own != nil else {
             throw Failure(
                 .waiting,
                 code: "node-not-registered",
@@ -51,6 +49,15 @@ struct NodeLabelsStep: Step {
                 hint: "journalctl -u kubelet"
             )
         }
+    }
+
+    private func mark(_ node: JSONValue, asOf group: String, _ inputs: NodeInputs) async throws {
+        guard let marks = try Self.marks(in: inputs.config)[group] else { return }
+        var marking = NodeMarking(marks: marks, generation: inputs.followed.number)
+        if inputs.config.facts.launching.roster == .enrollment { marking = marking.sparingPods(on: node) }
+        guard !marking.isSuperseded(on: node), let patch = try marking.patch(of: node) else { return }
+        let name = node.objectName
+        try await asked("node \(name) could not be labelled") { try await api.change(node: name, by: patch) }
     }
 
     private func asked<Value>(_ failed: String, _ body: () async throws -> Value) async throws -> Value {

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package import Core
 import FoundationEssentials
+import KubeAPI
 package import NodeAPI
 
 /// The change that gives a registered node the labels and taints of its instance group.
 ///
 /// Labels and taints that others have set stay. An annotation on the node records which ones belong to the group and
-/// from which generation, so a machine that follows an older generation changes nothing.
+/// from which generation, so that a machine that follows an older generation can leave the node alone.
 package struct NodeMarking {
     /// What the annotation records.
     struct Record: Codable, Equatable {
@@ -28,13 +29,54 @@ package struct NodeMarking {
         self.generation = generation
     }
 
-    /// The merge patch; `nil` if the node is up to date or follows a newer generation.
+    /// Those of a group's taints that a node lacks, and that would evict its pods whatever their budgets.
+    package static func evictingTaints(among declared: [String], missingOn node: JSONValue) -> [String] {
+        let present = Set(taints(of: node).map(text))
+        return declared.compactMap(taint).filter { $0["effect"] == "NoExecute" }.map(text).filter {
+            !present.contains($0)
+        }
+    }
+
+    /// The marking for a node that has not been drained, which lacks the taints that would evict its pods.
+    ///
+    /// The group's former taints with the same keys stay, so that the node is not open to every pod meanwhile.
+    package func sparingPods(on node: JSONValue) -> NodeMarking {
+        let waiting = Self.evictingTaints(among: marks.taints, missingOn: node)
+        let keys = Set(waiting.compactMap(Self.taint).map { $0["key"]?.string })
+        let harmless = marks.taints.compactMap(Self.taint).filter { !waiting.contains(Self.text($0)) }
+        let replaceable = Set(Self.record(of: node)?.taints ?? []).subtracting(harmless.map(Self.name))
+        let former = Self.taints(of: node).filter {
+            keys.contains($0["key"]?.string) && replaceable.contains(Self.name($0))
+        }
+        let spared = NodeAttributes(labels: marks.labels, taints: (harmless + former).map(Self.text))
+        return NodeMarking(marks: spared, generation: generation)
+    }
+
+    /// Whether the node has the marks of a newer generation.
+    package func isSuperseded(on node: JSONValue) -> Bool { Self.record(of: node)?.generation ?? 0 > generation }
+
+    /// What the patch does, in lines such as `+ label team=blue`.
+    package func changes(to node: JSONValue) throws -> [String] {
+        func lines(_ labels: [String: JSONValue], _ taints: [JSONValue]) -> Set<String> {
+            let pairs = labels.compactMapValues(\.string).map { "label \($0.key)=\($0.value)" }
+            return Set(pairs + taints.map { "taint \(Self.text($0))" })
+        }
+        guard let patch = try patch(of: node) else { return [] }
+        let labels = node["metadata"]?["labels"]?.object ?? [:]
+        let old = lines(labels, Self.taints(of: node))
+        let new = lines(
+            labels.merging(patch["metadata"]?["labels"]?.object ?? [:]) { $1 },
+            patch["spec"]?["taints"]?.array ?? Self.taints(of: node)
+        )
+        return old.subtracting(new).sorted().map { "- \($0)" } + new.subtracting(old).sorted().map { "+ \($0)" }
+    }
+
+    /// The merge patch; `nil` if the node is up to date.
     package func patch(of node: JSONValue) throws -> JSONValue? {
         let metadata = node["metadata"]
         let found = metadata?["labels"]?.object ?? [:]
-        let taints = node["spec"]?["taints"]?.array ?? []
-        let noted = Self.record(metadata?["annotations"]?[Self.annotation]?.string)
-        guard noted.map({ $0.generation <= generation }) ?? true else { return nil }
+        let taints = Self.taints(of: node)
+        let noted = Self.record(of: node)
         let before =
             noted ?? Record(generation: 0, labels: Self.roles, taints: Self.roles.map { "\($0):NoSchedule" })
 
@@ -66,9 +108,11 @@ package struct NodeMarking {
         return patch
     }
 
-    private static func record(_ text: String?) -> Record? {
-        text.flatMap { try? JSONDecoder().decode(Record.self, from: Data($0.utf8)) }
+    private static func record(of node: JSONValue) -> Record? {
+        node.annotation(annotation).flatMap { try? JSONDecoder().decode(Record.self, from: Data($0.utf8)) }
     }
+
+    private static func taints(of node: JSONValue) -> [JSONValue] { node["spec"]?["taints"]?.array ?? [] }
 
     /// Converts `key=value:Effect` to a v1 Taint; invalid ones were refused when they were declared.
     private static func taint(_ text: String) -> JSONValue? {
@@ -86,5 +130,9 @@ package struct NodeMarking {
         "\(taint["key"]?.string ?? ""):\(taint["effect"]?.string ?? "")"
     }
 
-    private static func text(_ taint: JSONValue) -> String { "\(name(taint))=\(taint["value"]?.string ?? "")" }
+    /// A taint as `key=value:Effect`, or as `key:Effect` if it has no value.
+    private static func text(_ taint: JSONValue) -> String {
+        guard let value = taint["value"]?.string, !value.isEmpty else { return name(taint) }
+        return "\(taint["key"]?.string ?? "")=\(value):\(taint["effect"]?.string ?? "")"
+    }
 }
