@@ -21,6 +21,7 @@ struct UpdateReport {
         console.line()
         let rollout = try await plan.cost()
         for line in rollout.warnings { console.note("warning: \(line)") }
+        if !rollout.markings.isEmpty { console.line(rollout.markings.joined(separator: "\n") + "\n") }
         if rollout.groups.contains(where: { $0.cost >= .restart }) {
             console.line("What it costs the machines:")
             for step in rollout.steps { console.line("  \(step)") }

@@ -24,7 +24,8 @@ extension RolloutPlan {
     var text: String {
         let resumed = unfinished.map { ["An earlier rolling update is not finished; \($0)"] } ?? []
         let lines = steps.isEmpty ? [] : ["Will update machines, in this order:"] + steps.map { "  \($0)" }
-        return (resumed + lines + (deletionWarnings + immovablePods).map { "  warning: \($0)" }).joined(separator: "\n")
+        let warnings = (deletionWarnings + immovablePods).map { "  warning: \($0)" }
+        return (resumed + markings + lines + warnings).joined(separator: "\n")
     }
 }
 

@@ -31,6 +31,12 @@ extension MachineChange {
         }
     }
 
+    /// Names a taint among the reasons for a drain.
+    mutating func add(evictingTaint taint: String) {
+        reason += "\(reason.isEmpty ? "" : "; ")the taint \(taint) evicts pods"
+        isOfAgents = false
+    }
+
     private init(besidesAgentsFrom old: NodeConfig, to new: NodeConfig) {
         self.init()
         guard old != new else { return }

@@ -31,7 +31,7 @@ extension Rollout {
         } else if let successor = machine.successor {
             change = [launch([successor], prompting: isLaunched)]
         } else {
-            change = machine.reboots ? reboot(machine) : inPlace(machine)
+            change = tainting(machine) + (machine.reboots ? reboot(machine) : inPlace(machine))
         }
         let trial = change.removeLast()
         let draining: [RolloutStep] =
@@ -200,6 +200,21 @@ extension Rollout {
         if isDeleted { return try await dismiss([machine.name]) }
         guard machine.successor == nil else { return try await remove([machine.name]) }
         try await lease.change { $0.turns[machine.name] = nil }
+    }
+
+    /// The steps that give a drained machine the taints that evict pods, which protokube leaves out.
+    private func tainting(_ machine: RolloutPlan.Machine) -> [RolloutStep] {
+        guard !machine.evictingTaints.isEmpty, let marks = published.target.enrolledMarks(of: machine.group) else {
+            return []
+        }
+        let marking = NodeMarking(marks: marks, generation: watch.generation)
+        let attempt = "tainting \(machine.name) with \(machine.evictingTaints.joined(separator: ", "))"
+        return [
+            .action { [self] in
+                observer.progress(attempt)
+                try await watch.kubernetes(attempt) { try await $0.mark(machine.name, by: marking) }
+            }
+        ]
     }
 
     /// The steps for a machine that keeps its name.

@@ -46,12 +46,16 @@ package struct RolloutPlan: Sendable {
         var awaitsPackage = false
         /// Whether its nodeup is of the previous release.
         var hasEarlierNodeup = false
-        /// What the generation alone costs, for a machine that is to be rebooted.
-        var costBesidesReboot: MachineCost?
+        /// Whether it is to be rebooted, unless it is replaced.
+        var needsReboot = false
+        /// The taints that its Node gets once it is drained.
+        var evictingTaints: [String] = []
+        /// What the generation alone costs, for a machine that is drained for a reboot or a taint.
+        var costBesidesDrain: MachineCost?
 
-        var reboots: Bool { costBesidesReboot != nil && cost < .replace }
+        var reboots: Bool { needsReboot && cost < .replace }
         /// What applying the generation costs.
-        var updateCost: MachineCost { reboots ? costBesidesReboot ?? cost : cost }
+        var updateCost: MachineCost { cost < .replace ? costBesidesDrain ?? cost : cost }
 
         /// Whether it has been launched as declared, and only has yet to report that it works.
         package var isStarting: Bool { needsUpdate && cost == .nothing && generation == nil && !isDetached }
@@ -101,6 +105,8 @@ package struct RolloutPlan: Sendable {
     /// What it says of the pods that its drains cannot move.
     package private(set) var immovablePods: [String] = []
     package internal(set) var warnings: [String] = []
+    /// The lines that say how the labels and taints of enrolled machines will change.
+    package var markings: [String] = []
     /// Why it was made without the Nodes, although it was to look at them.
     package internal(set) var unseenNodes: String?
 

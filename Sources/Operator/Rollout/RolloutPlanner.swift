@@ -3,7 +3,7 @@ import CloudObjects
 package import Clouds
 import ClusterAPI
 package import ClusterState
-import Core
+package import Core
 import KubeAPI
 import Machines
 import NodeBuilders
@@ -16,6 +16,8 @@ package struct RolloutPlanner {
     let launched: [CloudInventory.Machine]
     /// By name; `nil` if Kubernetes was not asked.
     var nodes: [String: JSONValue]?
+    /// The Nodes by name, for a plan that only compares their labels and taints.
+    package var markedNodes: [String: JSONValue] = [:]
     /// The instances in warm pools.
     var warmed: [CloudInventory.Machine] = []
     private let record: RolloutRecord?
@@ -24,6 +26,7 @@ package struct RolloutPlanner {
     private var running: [String: NodeConfig] = [:]
 
     private var launching: Launching { target.cluster.launching }
+    private var pendingMarks: PendingMarks { PendingMarks(target: target, nodes: nodes ?? markedNodes) }
 
     /// Reads what machines report, and the generations that they run.
     package init(
@@ -79,7 +82,8 @@ package struct RolloutPlanner {
             groups: groups.filter(isFirst) + groups.filter { !isFirst($0) },
             unfinished: record?.state,
             outdatedAgents: OutdatedAgents(among: launched.map(\.name), of: target.cluster.name, on: board),
-            warnings: packaged(among: groups) + spared + costlyWhileParked(among: groups)
+            warnings: packaged(among: groups) + spared + costlyWhileParked(among: groups),
+            markings: try pendingMarks.lines(about: launched)
         )
     }
 
@@ -178,8 +182,8 @@ package struct RolloutPlanner {
         // Once a successor runs, there is no use in updating the old machine as well.
         if group.surge > 0 { for index in drained { group.machines[index].cost = .replace } }
         group.width = drained.isEmpty ? MachineCount.wave(of: size, limit: limit) : max(1, group.surge + unavailable)
-        // A machine that reboots has no successor beside it.
-        if group.machines.contains(where: \.reboots) {
+        // A machine that is drained for a reboot or a taint has no successor beside it.
+        if group.machines.contains(where: { $0.costBesidesDrain != nil && $0.cost < .replace }) {
             group.width = max(1, unavailable)
             group.surge = min(group.surge, group.width)
         }
@@ -216,9 +220,12 @@ package struct RolloutPlanner {
             machine.isForced = true
         }
         let isRebooting = record?.turns[name]?.endedBoot != nil && !options.isCloudOnly
-        if change.cost < .replace, isRebooting || options.reboots && nodes?[name]?.needsReboot == true {
-            machine.costBesidesReboot = change.cost
+        machine.needsReboot = isRebooting || options.reboots && nodes?[name]?.needsReboot == true
+        machine.evictingTaints = pendingMarks.evictingTaints(of: found)
+        if change.cost < .replace, machine.needsReboot || !machine.evictingTaints.isEmpty {
+            machine.costBesidesDrain = change.cost
             change.cost = .drain
+            for taint in machine.evictingTaints { change.add(evictingTaint: taint) }
         }
         (machine.cost, machine.reason) = (change.cost, change.reason)
         machine.isOfAgents = change.isOfAgents

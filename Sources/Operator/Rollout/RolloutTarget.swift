@@ -42,6 +42,12 @@ package struct RolloutTarget: Sendable {
         }
     }
 
+    /// The labels and taints that control planes keep on a group's Nodes; `nil` unless its machines are enrolled.
+    func enrolledMarks(of group: String) -> NodeAttributes? {
+        guard cluster.launching.roster == .enrollment else { return nil }
+        return cluster.groups.compactMap { configs[$0.metadata.name]?.controlPlane?.nodeMarks?[group] }.first
+    }
+
     /// The places in a group: its machines, with a worker and its twin as one.
     func places(of group: InstanceGroup, among launched: [CloudInventory.Machine]) -> [ResolvedMachine] {
         var seen: Set<String> = []

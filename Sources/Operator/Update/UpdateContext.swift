@@ -74,6 +74,20 @@ extension UpdatePart {
 
     func kubeAPI() async throws -> any KubernetesAPI { try await world.kubeAPI(of: cluster, in: repository) }
 
+    /// Asks Kubernetes without waiting long, since the update may be what mends it.
+    func answer<Value: Sendable>(
+        _ question: @escaping @Sendable (any KubernetesAPI) async throws -> Value
+    ) async -> Result<Value, any Error> {
+        let asking = Task { try await question(kubeAPI()) }
+        let timer = Task {
+            // One silent address of several takes five seconds of this.
+            try await Task.sleep(for: .seconds(8))
+            asking.cancel()
+        }
+        defer { timer.cancel() }
+        return await asking.result.mapError { asking.isCancelled ? CommandFailure("it has not answered in time") : $0 }
+    }
+
     func machines(_ lock: AssetLock, _ keyring: Keyring?) -> MachineRenderer {
         MachineRenderer(cluster, lock, keyring, in: repository, world)
     }

@@ -3,6 +3,7 @@ import Clouds
 import ClusterAPI
 import ClusterState
 import Core
+import Eviction
 import Foundation
 import KubeAPI
 import Machines
@@ -17,6 +18,21 @@ extension ClusterValidation {
         let message =
             "a reboot is pending; \(unattended), or run kopslite rolling-update cluster \(cluster.name) --reboot --yes"
         return [.init(kind: "Reboot", name: TrafficCheck.listing(names), message: message)]
+    }
+
+    /// An enrolled machine gets a taint that evicts pods only after a drain, which nobody begins but the operator.
+    func taintWarnings() -> [ValidationReport.Problem] {
+        guard cluster.launching.roster == .enrollment else { return [] }
+        return (observation.nodes ?? []).compactMap { node in
+            let name = observation.machinesByName[node.objectName]?.instanceGroup
+            guard let group = cluster.groups.first(where: { $0.metadata.name == name }) else { return nil }
+            let taints = NodeMarking.evictingTaints(among: cluster.nodeAttributes(of: group).taints, missingOn: node)
+            guard !taints.isEmpty else { return nil }
+            let message =
+                "lacks \(taints.joined(separator: ", ")) of its group, since a taint that evicts pods waits for a drain;"
+                + " run kopslite reconcile cluster \(cluster.name)"
+            return .init(kind: "Node", name: node.objectName, message: message)
+        }
     }
 
     /// Where no group launches machines, the operator has to do what a repair would.

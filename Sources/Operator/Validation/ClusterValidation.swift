@@ -64,7 +64,7 @@ struct ClusterValidation {
         warnings += observation.blockers.warnings + (hasSharedAddress ? [] : silentAddress())
         warnings += observation.addons?.findings(ofRequired: false) ?? []
         warnings += observation.paths.flatMap(\.warnings) + cordonWarnings()
-        warnings += stuckChange() + parkingWarnings() + backupWarnings()
+        warnings += taintWarnings() + stuckChange() + parkingWarnings() + backupWarnings()
         warnings +=
             workloadWarnings() + RuntimeAge.warnings(ofNodes: observation.nodes ?? [], for: cluster.servedVersion)
         if problems.contains(where: { $0.kind == "Machine" || $0.kind == "Pod" || $0.kind == "API" }) {

@@ -29,7 +29,9 @@ enum Reasons {
         return changed?.keys.min().map { "the add-on \($0) changes, and has needsRollingUpdate" }
     }
 
+    /// An enrolled machine gets such a taint only after a drain.
     static let evictingTaint: Aspect.Reason = { old, new in
+        guard new.facts.launching.roster != .enrollment else { return nil }
         let taint = new.taints.first { $0.hasSuffix(":NoExecute") && !old.taints.contains($0) }
         return taint.map { "the taint \($0) evicts pods from all its nodes at once, whatever their budgets" }
     }

@@ -74,6 +74,12 @@ package struct NodeDrain {
         try await api.merge(["metadata": ["annotations": .object(marks)]], into: Self.path(name))
     }
 
+    /// Gives a drained node all the labels and taints of its group, if it exists.
+    package func mark(_ name: String, by marking: NodeMarking) async throws {
+        guard let node = try await node(name), let patch = try marking.patch(of: node) else { return }
+        try await api.merge(patch, into: Self.path(name))
+    }
+
     /// Tells a drained machine to end a boot.
     package func reboot(_ name: String, ending boot: String) async throws {
         try await api.merge(NodeAnnotation.ordering(rebootOf: boot), into: Self.path(name))

@@ -12,7 +12,7 @@ package enum ObservedFields {
                 NodeAnnotation.updateCordon: .all, NodeAnnotation.eventCordon: .all, Enforcement.annotation: .all,
             ],
         ],
-        "spec": ["unschedulable": .all, "taints": ["key": .all]],
+        "spec": ["unschedulable": .all, "taints": .all],
         "status": [
             "conditions": condition,
             "nodeInfo": ["bootID": .all, "kubeletVersion": .all, "containerRuntimeVersion": .all],

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 import Clouds
 import ClusterAPI
+import ClusterState
+import Core
 import Machines
 package import Rollout
 import StateStore
@@ -25,6 +27,33 @@ extension UpdatePlan {
             in: request.repository
         )
         try await planner.findWarmed(in: cloud)
-        return try planner.plan()
+        let isCloudOnly = options.isCloudOnly || request.options.isCloudOnly
+        guard cluster.launching.roster == .enrollment, !remaining.isEmpty, !isCloudOnly, !request.isRecovery else {
+            return try planner.plan()
+        }
+        let found = await EnrolledNodes(context: context).read()
+        planner.markedNodes = found.nodes
+        var plan = try planner.plan()
+        if let doubt = found.doubt { plan.markings = [doubt] }
+        return plan
+    }
+}
+
+/// Reads the Nodes of enrolled machines, since only they tell which labels and taints have yet to arrive.
+private struct EnrolledNodes: UpdatePart {
+    let context: UpdateContext
+
+    /// The Nodes by name, or else what the plan has to say in their place.
+    func read() async -> (nodes: [String: JSONValue], doubt: String?) {
+        switch await answer({ try await NodeDrain(api: $0).nodes() }) {
+        case .success(let nodes): return (nodes, nil)
+        // There has never been an API server, so there is no Node.
+        case .failure(let error) where (error as? Failure)?.code == "no-api-endpoint": return ([:], nil)
+        case .failure(let error):
+            let doubt =
+                "The Nodes cannot be read (\(CommandFailure.reason(of: error))), so this plan lacks the changes of"
+                + " their labels and taints, and the drains for taints that evict pods."
+            return ([:], doubt.onOneLine)
+        }
     }
 }

@@ -11,9 +11,6 @@ struct PolicyPlanner: UpdatePart {
     let context: UpdateContext
     let stored: StoredCluster
 
-    /// The update may be what mends the API; one silent address of several takes five seconds of this.
-    private static let patience = Duration.seconds(8)
-
     /// Whether they enforce them if the spec is silent, and what the plan says about that; `had` is what is published.
     func decide(had: Bool) async throws -> (byDefault: Bool, warnings: [String]) {
         let spec = cluster.cluster.spec
@@ -79,17 +76,5 @@ struct PolicyPlanner: UpdatePart {
         let spec = try await unlessDamaged { try await stored.standing.generation?.object(named: "spec/cluster.json") }
         guard let spec = spec ?? nil else { return true }
         return try JSONValue(parsing: spec).member(at: "spec.networkPolicies.enabled") != .bool(true)
-    }
-
-    private func answer<Value: Sendable>(
-        _ question: @escaping @Sendable (any KubernetesAPI) async throws -> Value
-    ) async -> Result<Value, any Error> {
-        let asking = Task { try await question(kubeAPI()) }
-        let timer = Task {
-            try await Task.sleep(for: Self.patience)
-            asking.cancel()
-        }
-        defer { timer.cancel() }
-        return await asking.result.mapError { asking.isCancelled ? CommandFailure("it has not answered in time") : $0 }
     }
 }
