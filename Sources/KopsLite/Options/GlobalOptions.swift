@@ -225,12 +225,24 @@ enum OutputFormat: String, ExpressibleByArgument, CaseIterable {
 }
 
 /// A duration such as `10m` on the command line.
-struct DurationArgument: ExpressibleByArgument {
+struct DurationArgument {
     let duration: Duration
 
     /// Parses it as in a spec, such as `90s`, `1.5h` or `1d12h`; `nil` if it is negative.
     init?(argument: String) {
         guard !argument.hasPrefix("-"), let seconds = GoText.seconds(GoText.withoutDays(argument)) else { return nil }
         duration = .seconds(seconds)
+    }
+}
+
+extension Option where Value == DurationArgument? {
+    /// An option whose refusal names the units, which the parser's own does not.
+    init(name: NameSpecification = .long, help: ArgumentHelp) {
+        self.init(name: name, help: help) { (text: String) throws -> DurationArgument in
+            guard let duration = DurationArgument(argument: text) else {
+                throw ValidationError("write a duration with the units s, m, h or d, such as 90s, 1h30m or 30d")
+            }
+            return duration
+        }
     }
 }

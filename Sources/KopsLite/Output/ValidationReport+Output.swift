@@ -22,7 +22,7 @@ extension ValidationReport {
         try ObjectPrinter(in: context).documents([KopsShapes.validation(value)], format: format)
     }
 
-    private func printTable(for cluster: ResolvedCluster, to console: Console) {
+    private func printGroups(of cluster: ResolvedCluster, to console: Console) {
         console.line("INSTANCE GROUPS")
         let groups = cluster.groups.map { group in
             let spec = group.spec
@@ -34,6 +34,11 @@ extension ValidationReport {
         }
         console.output(Table(["NAME", "ROLE", "MACHINETYPE", "MIN", "MAX", "SUBNETS"], rows: groups).text)
         console.line()
+    }
+
+    private func printTable(for cluster: ResolvedCluster, to console: Console) {
+        // Types, sizes and subnets say nothing about machines that an operator brings.
+        if cluster.launching.providesMachines { printGroups(of: cluster, to: console) }
         console.line("NODE STATUS")
         let rows = nodes.map { [$0.name, $0.role, $0.isReady ? "True" : "False"] }
         console.output(Table(["NAME", "ROLE", "READY"], rows: rows).text)
@@ -113,7 +118,7 @@ extension TrafficCheck {
 }
 
 extension ValidationReport.Problem {
-    fileprivate var value: JSONValue {
+    var value: JSONValue {
         ["type": .string(kind), "name": .string(name), "message": .string(message)]
     }
 }

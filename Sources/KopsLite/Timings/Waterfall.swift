@@ -7,10 +7,14 @@ struct Waterfall {
     /// A machine's reports, and when the cloud launched it.
     struct Machine {
         var name: String
-        var launched: Date
+        /// `nil` if no cloud knows, as on bare metal.
+        var launched: Date?
         var reports: [AgentStatus]
         /// When the node became Ready; `nil` if unknown.
         var ready: Date?
+
+        /// When its first agent began.
+        var started: Date? { reports.map(\.started).min() }
     }
 
     let machines: [Machine]
@@ -20,8 +24,10 @@ struct Waterfall {
     var threshold = 0.5
 
     func text() -> String {
-        guard let origin = machines.map(\.launched).min(), let end = lastInstant, end > origin else {
-            return "no machine has reported yet"
+        guard let origin = machines.compactMap({ $0.launched ?? $0.started }).min(), let end = lastInstant, end > origin
+        else {
+            let isSilent = machines.allSatisfy(\.reports.isEmpty)
+            return isSilent ? "no machine has reported yet" : "the machines' last reports have no timings"
         }
         let total = end.timeIntervalSince(origin)
         var lines = [String(format: "0 s %@ %.1f s", String(repeating: " ", count: 46 + width - 12), total)]
@@ -46,15 +52,18 @@ struct Waterfall {
 
     private func rows(of machine: Machine) -> [Row] {
         var rows: [Row] = []
-        if let first = machine.reports.map(\.started).min() {
-            rows.append(Row(label: "boot, cloud-init", start: machine.launched, end: first))
+        if let launched = machine.launched, let first = machine.started {
+            rows.append(Row(label: "boot, cloud-init", start: launched, end: first))
         }
         for report in machine.reports.sorted(by: { $0.started < $1.started }) {
             rows += report.spans.filter { $0.end.timeIntervalSince($0.start) >= threshold }
                 .map { Row(label: "\(report.agent) \($0.name)", start: $0.start, end: $0.end) }
         }
-        if let ready = machine.ready {
-            rows.append(Row(label: "launch to Ready", start: machine.launched, end: ready))
+        // A Node stays ready over a later run of its agents.
+        if let ready = machine.ready, let start = machine.launched ?? machine.started, ready >= start {
+            rows.append(
+                Row(label: "\(machine.launched == nil ? "start" : "launch") to Ready", start: start, end: ready)
+            )
         }
         return rows
     }

@@ -7,6 +7,7 @@ import Core
 import Etcd
 import KubeAPI
 import Machines
+import NodeBuilders
 import StateStore
 import Turns
 
@@ -170,6 +171,10 @@ extension RolloutWatch {
             try refuseFailure(in: report)
             if let fault = fault(in: report) { return "\(machine) does not work: \(fault.summary)" }
             guard report.phase != .converged || report.generation != generation || report.isHeld else { continue }
+            // It asks for the very drain that this update has made.
+            if report.failure?.code == DisruptiveChange.code {
+                return "\(agent) on \(machine) has yet to begin generation \(generation)"
+            }
             if let failure = report.failure { return "\(agent) on \(machine): [\(failure.code)] \(failure.message)" }
             return report.phase == .converged
                 ? "\(machine) still runs generation \(report.runningGeneration ?? 0)"

@@ -21,9 +21,16 @@ extension ClusterValidation {
     }
 
     /// The fields that the current generation has changed, while it may be the cause of a problem.
-    func suspectedChange() -> [ValidationReport.Problem] {
+    func suspectedChange(behind problems: [ValidationReport.Problem]) -> [ValidationReport.Problem] {
         guard let generation = observation.generation, generation.number > 1, let change = observation.lastChange,
             change.contains(": "), observation.taken.timeIntervalSince(generation.since) < 3600 || !laggards.isEmpty
+        else { return [] }
+        // What is wrong with a machine also explains its pods and its API server.
+        let faulty = problems.filter { $0.kind == "Machine" || $0.kind == "Node" }.map(\.name)
+        guard
+            faulty.isEmpty
+                ? problems.contains(where: { $0.kind == "Pod" || $0.kind == "API" })
+                : faulty.contains(where: { mayBeHarmed($0, by: generation.number) })
         else { return [] }
         let working = lastWorking(before: generation.number)
         return [
@@ -34,6 +41,16 @@ extension ClusterValidation {
                 revertTo: working
             )
         ]
+    }
+
+    /// Whether a machine has tried a generation, and its last word is not that it works with it.
+    private func mayBeHarmed(_ machine: String, by generation: Int) -> Bool {
+        guard let report = observation.board.report(of: "nodeup", on: machine),
+            !report.faults.contains(where: { $0.code == AgentFailure.lostAddressCode })
+        else { return false }
+        if observation.board.report(of: "protokube", on: machine)?.failure != nil { return true }
+        if report.failedGeneration == generation || report.refusedGeneration == generation { return true }
+        return report.generation == generation && report.workingGenerations?.contains(generation) != true
     }
 
     /// The last generation that has worked on every machine; if none tells, the one just before.

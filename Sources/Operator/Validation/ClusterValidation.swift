@@ -67,9 +67,7 @@ struct ClusterValidation {
         warnings += taintWarnings() + stuckChange() + parkingWarnings() + backupWarnings()
         warnings +=
             workloadWarnings() + RuntimeAge.warnings(ofNodes: observation.nodes ?? [], for: cluster.servedVersion)
-        if problems.contains(where: { $0.kind == "Machine" || $0.kind == "Pod" || $0.kind == "API" }) {
-            warnings += suspectedChange()
-        }
+        warnings += podWarnings() + suspectedChange(behind: problems)
         return ValidationReport(
             problems: problems + (isAwaited ? unfinished : []),
             warnings: copies.excusing(warnings) + (isAwaited ? [] : unfinished),
@@ -254,6 +252,15 @@ struct ClusterValidation {
             if let node = pod.podNode, unready.contains(node) { problem?.unreadyNode = node }
             return problem
         }
+    }
+
+    /// One line for the applications' pods that do not start; those that only take their time are left out.
+    private func podWarnings() -> [ValidationReport.Problem] {
+        let pods = observation.pods.filter { PodHealth.problem(of: $0) == nil }.compactMap(WaitingPod.init)
+        let stuck = pods.filter(\.isStuck).sorted { $0.name < $1.name }
+        guard let first = stuck.first else { return [] }
+        let message = "does not start: \(first.reason); see \(first.inspection)"
+        return [.init(kind: "Pod", name: TrafficCheck.listing(stuck.map(\.name)), message: message)]
     }
 
     /// Declared etcd members that have not joined, or are not running although their machines are.

@@ -81,6 +81,11 @@ extension CreateCommand {
         } catch {
             // An update reports everything else, with the remedy.
         }
-        return "To deploy these resources, run: kopslite update cluster \(declaration.clusterName) --yes"
+        // An update alone would leave out the machines that have to be drained or replaced.
+        let name = declaration.clusterName
+        let reports = await forHint { try await repository.store.list(ClusterLayout(clusterName: name).statuses()) }
+        return reports?.isEmpty == false
+            ? "To deploy these resources, run: kopslite reconcile cluster \(name) --yes"
+            : "To deploy these resources, run: kopslite update cluster \(name) --yes"
     }
 }

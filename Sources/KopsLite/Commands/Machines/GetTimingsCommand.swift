@@ -5,6 +5,7 @@ import ClusterAPI
 import ClusterState
 import Core
 import Foundation
+import Machines
 
 struct GetTimings: ContextCommand {
     static let configuration = CommandConfiguration(
@@ -25,11 +26,10 @@ struct GetTimings: ContextCommand {
             .inventory(
                 of: cluster.name
             ).machines
-        let rows = machines.sorted { $0.name < $1.name }.compactMap { machine -> Waterfall.Machine? in
-            guard let launched = machine.launched else { return nil }
-            return Waterfall.Machine(
+        let rows = machines.sorted { $0.name < $1.name }.filter { !$0.isStopped }.map { machine in
+            Waterfall.Machine(
                 name: machine.name,
-                launched: launched,
+                launched: machine.launched,
                 reports: board.reports.filter { $0.instance == machine.name },
                 ready: ready[machine.name]
             )

@@ -43,16 +43,21 @@ package enum LocalStore {
     /// What `validate` says while the backups would be lost together with that disk.
     package static func warnings(of cluster: ResolvedCluster, in store: String) -> [ValidationReport.Problem] {
         guard store == url else { return [] }
-        if let second = cluster.secondStores(beside: store)[cluster.etcd.name] {
+        let second = cluster.secondStores(beside: store)[cluster.etcd.name]
+        if let second {
             guard second.hasPrefix("file://"), device(of: String(second.dropFirst(7))) == device(of: directory) else {
                 return []
             }
         }
         let index = cluster.cluster.spec.etcdClusters.firstIndex { $0.name == cluster.etcd.name } ?? 0
-        let message =
-            "all backups are on this machine's own disk, and would be lost with it; set"
-            + " spec.etcdClusters[\(index)].backups.backupStore to a bucket, or to a directory on another disk such as"
-            + " file:///mnt/backups, and update the cluster"
+        let field = "spec.etcdClusters[\(index)].backups.backupStore"
+        let rest =
+            second.map {
+                ", since the backupStore \($0) is on the same disk as the state store; mount another disk there, or"
+                    + " change \(field) to a bucket"
+            }
+            ?? "; set \(field) to a bucket, or to a directory on another disk such as file:///mnt/backups, and update the cluster"
+        let message = "all backups are on this machine's own disk, and would be lost with it" + rest
         return [ValidationReport.Problem(kind: "Backup", name: cluster.etcd.name, message: message)]
     }
 
