@@ -29,9 +29,13 @@ struct ClusterObservation: Sendable {
     /// The nodes from the API server, with their ``ObservedFields``; `nil` if it could not be asked.
     var nodes: [JSONValue]?
     var pods: [JSONValue] = []
+    /// Whether ``pods`` could be read.
+    var hasPods = false
+    /// The disks of the nodes whose kubelets have told, which only `status` asks.
+    var disks: [String: NodeDisk] = [:]
     /// The workloads of `kube-system`; `nil` if the API server could not be asked.
     var workloads: SystemWorkloads?
-    /// The add-ons; `nil` if the cluster has only the built-in ones, or the API server could not be asked.
+    /// The add-ons; `nil` if the API server could not be asked, and for `validate` also if all are built in.
     var addons: AddonSurvey?
     var addonChanges = AddonChanges()
     /// The reads that have failed.
@@ -48,6 +52,8 @@ struct ClusterObservation: Sendable {
     var paths: [Findings] = []
     /// Whether a broken path counts against the cluster.
     private(set) var judgesPaths = true
+    /// How long `status` waits for a server that may be down; `nil` for `validate`, which waits until it knows.
+    private(set) var patience: Duration?
     /// The address of kubeconfigs, if it does not answer although another one does.
     var silentAddress: (address: String, reason: String)?
     /// How long the Lease of each node lasts, in seconds.
@@ -73,6 +79,11 @@ struct ClusterObservation: Sendable {
     var generation: (number: Int, since: Date)?
     /// What its log says about it, such as `cluster: kubelet.maxPods`.
     var lastChange: String?
+    /// The warning about an unfinished rolling update, or about the failure to read its record.
+    var rollout: [ValidationReport.Problem] = []
+
+    /// Whether a generation or a record that was not found is known not to exist.
+    var isWhole: Bool { storeFaults.isEmpty && unchecked.isEmpty }
 
     init(taken: Date) { self.taken = taken }
 
@@ -91,9 +102,11 @@ struct ClusterObservation: Sendable {
         of cluster: ResolvedCluster,
         repository: ClusterRepository,
         world: any World,
-        judgesPaths: Bool = true
+        judgesPaths: Bool = true,
+        patience: Duration? = nil
     ) async throws -> ClusterObservation {
         var result = ClusterObservation(taken: world.now)
+        result.patience = patience
         var unchecked = UncheckedParts(of: cluster.name)
         result.kopsWorkers = cluster.takeover?.workers ?? []
         let current = try await result.readStore(of: cluster, in: repository, &unchecked)
@@ -124,7 +137,11 @@ struct ClusterObservation: Sendable {
         }
         do {
             var api = try await world.kubeAPI(of: cluster, in: repository)
-            let silent = try await (api as? LiveKubeAPI)?.withoutSilentAddress()
+            let live = api as? LiveKubeAPI
+            let silent =
+                if let patience { try await live?.withoutSilentAddress(within: patience) } else {
+                    try await live?.withoutSilentAddress()
+                }
             if let silent { api = silent.others }
             do { result.nodes = try await api.items(at: "/api/v1/nodes", keeping: ObservedFields.node) } catch {
                 try await api.requireWorking()
@@ -141,6 +158,11 @@ struct ClusterObservation: Sendable {
             }
         }
         result.unchecked = unchecked.problems
+        result.rollout = try await UncheckedParts.warnings("the rolling update", of: cluster.name) {
+            guard let record = try await repository.rollout(of: cluster.name)?.record else { return [] }
+            let message = "is not finished; \(record.state); see kopslite rolling-update cluster \(cluster.name)"
+            return [.init(kind: "RollingUpdate", name: cluster.name, message: message)]
+        }
         return result
     }
 
@@ -207,7 +229,7 @@ struct ClusterObservation: Sendable {
         let found = try await unchecked.checking("the pods") {
             try await api.items(at: "/api/v1/pods", keeping: ObservedFields.pod)
         }
-        pods = found ?? []
+        (pods, hasPods) = (found ?? [], found != nil)
         let leases = try await unchecked.checking("the Leases of Nodes") {
             try await api.items(at: Self.leases, keeping: ObservedFields.lease)
         }
@@ -218,6 +240,7 @@ struct ClusterObservation: Sendable {
         }
         let reach = KubeletReach(cluster: cluster, observation: self, api: api, clock: world.clock)
         async let kubelets = reach.observation.judgesPaths ? reach.findings() : Findings()
+        async let measured = reach.observation.patience == nil ? [:] : NodeDisk.all(in: reach.observation, through: api)
         var builtIn: Set<SystemWorkloads.Name> = []
         do { builtIn = try await SystemWorkloads.builtIn(of: current) } catch {
             try noteUnread("the built-in add-ons", error, &unchecked)
@@ -256,6 +279,7 @@ struct ClusterObservation: Sendable {
             if let found = try await unchecked.checking("the sandboxes of pods", sandboxes.findings) { paths = [found] }
         }
         paths.append(try await kubelets)
+        disks = await measured
         guard let current else { return }
         policies = try await PolicyAudit(
             cluster: cluster,
@@ -268,8 +292,12 @@ struct ClusterObservation: Sendable {
         do { addonChanges = try await AddonChanges(of: current, in: api, cluster: cluster) } catch {
             try unchecked.note("the changes of add-ons", error)
         }
-        guard current.manifest.objects[AddonIndex.objectName] != nil else { return }
-        addons = try await unchecked.checking("the add-ons") { try await AddonSurvey(of: current, in: api) }
+        if current.manifest.objects[AddonIndex.objectName] != nil {
+            addons = try await unchecked.checking("the add-ons") { try await AddonSurvey(of: current, in: api) }
+        } else if patience != nil {
+            // The verdict on the built-in ones comes from their workloads.
+            addons = await forHint { try await AddonSurvey(of: current, in: api) }
+        }
     }
 
     /// What is damaged has not been checked either, but a known fault of the store says more.

@@ -5,4 +5,6 @@ import ClusterState
 struct Findings: Sendable {
     var problems: [ValidationReport.Problem] = []
     var warnings: [ValidationReport.Problem] = []
+    /// What may turn out to be a problem for somebody who waits longer.
+    var doubts: [ValidationReport.Problem] = []
 }

@@ -21,6 +21,8 @@ struct KubeletReach: Sendable {
         case reached
         case unreached(reason: String)
         case unknown(reason: String)
+        /// There is no time to tell a firewall from a reboot.
+        case undecided(reason: String)
     }
 
     let cluster: ResolvedCluster
@@ -42,6 +44,13 @@ struct KubeletReach: Sendable {
             if case .unknown(let reason)? = outcomes[node] { unknown.append((node, reason)) }
         }
         var findings = Findings()
+        findings.doubts = sample.compactMap { node in
+            guard case .undecided(let reason)? = outcomes[node] else { return nil }
+            let message =
+                "the API server does not reach its kubelet just now: \(reason); to find out whether that lasts, run"
+                + " kopslite validate cluster \(cluster.name)"
+            return .init(kind: "Node", name: node, message: message)
+        }
         if let first = unknown.first {
             let nodes = TrafficCheck.listing(unknown.map(\.node))
             let message = "the way from the API server to kubelet could not be checked on \(nodes): \(first.reason)"
@@ -82,7 +91,9 @@ struct KubeletReach: Sendable {
     /// Only a kubelet that goes on reporting is unreached; any other restarts, or its machine does.
     private func outcome(of node: String) async throws -> Outcome {
         do {
-            if try await obstacle(to: node, within: Self.timeouts.first) == nil { return .reached }
+            let limit = observation.patience ?? Self.timeouts.first
+            guard let reason = try await obstacle(to: node, within: limit) else { return .reached }
+            guard observation.patience == nil else { return .undecided(reason: reason) }
             guard try await renewsLease(node) else {
                 return .unknown(reason: "it neither answers nor renews its Lease, as during a reboot")
             }

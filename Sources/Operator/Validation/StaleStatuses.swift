@@ -127,7 +127,8 @@ struct StaleStatuses: Sendable {
     }
 
     private func kubeletPods(of node: String, at path: String) async throws -> [String: JSONValue] {
-        let pods = try await api.items(at: "/api/v1/nodes/\(node)/proxy/\(path)", keeping: ObservedFields.pod)
+        let pods = try await api.limitingReads(to: observation.patience)
+            .items(at: "/api/v1/nodes/\(node)/proxy/\(path)", keeping: ObservedFields.pod)
         return Dictionary(pods.map { (Self.name(of: $0), $0) }) { first, _ in first }
     }
 
@@ -165,7 +166,7 @@ struct StaleStatuses: Sendable {
         }
         if !unlisted.isEmpty { stale.insert("kube-system/kube-dns") }
         let lag = min(Self.proxyDelay, Self.proxyDelay - observation.taken.timeIntervalSince(written))
-        if stale.isEmpty, lag > 0 { try await clock.sleep(for: .seconds(lag)) }
+        if stale.isEmpty, lag > 0, observation.patience == nil { try await clock.sleep(for: .seconds(lag)) }
         return stale.sorted().map { service in
             let message =
                 "Service \"\(service)\" does not lead to its pods as they are now; if this lasts, check that"

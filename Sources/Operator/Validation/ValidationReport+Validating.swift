@@ -42,16 +42,10 @@ extension ValidationReport {
                 judgesPaths: judgesPaths
             )
             let validation = ClusterValidation(cluster: cluster, observation: observation, isAwaited: wait != nil)
-            var report = validation.report()
-            report.problems += judgesPolicies ? observation.policies.problems : []
-            report.warnings += (judgesPolicies ? [] : observation.policies.problems) + observation.policies.warnings
+            var report = ValidationReport(of: validation, in: repository, judgesPolicies: judgesPolicies)
             let change = validation.progress?.change
             if let change, watch.isMoving(change, at: observation.taken) { start = elapsed() }
             report.tolerateUnreadyWorkers(maxUnreadyNodes, in: cluster)
-            report.warnings += try await UncheckedParts.warnings("the rolling update", of: cluster.name) {
-                try await rolloutWarnings(of: cluster.name, in: repository)
-            }
-            report.warnings += LocalStore.warnings(of: cluster, in: repository.store.url)
             let left = limit - (elapsed() - start)
             successes = report.isValid ? successes + 1 : 0
             if report.isValid, successes < count {
@@ -61,24 +55,13 @@ extension ValidationReport {
             }
             // The pods of a change that has been stopped would look like something that may improve.
             guard report.mayImprove, observation.addonChanges.failed.isEmpty, left > .zero else {
-                let findings = try await StoreAudit(of: cluster, in: repository, isWhole: checksWholeStore)
-                    .findings(beside: observation)
-                report.problems += findings.problems.map {
-                    Problem(kind: "Store", name: cluster.name, message: $0, needsOperator: true)
-                }
-                report.warnings += findings.warnings.map { Problem(kind: "Store", name: cluster.name, message: $0) }
-                report.warnings += try await UncheckedParts.warnings("the store's disk", of: cluster.name) {
-                    let warning = try await StoreSpace.of(repository.store)?.warning
-                    return warning.map { [Problem(kind: "Store", name: cluster.name, message: $0)] } ?? []
-                }
-                report.warnings += try await UncheckedParts.warnings("DNS and gossip", of: cluster.name) {
-                    try await CarrierSurvey.warnings(
-                        of: cluster,
-                        reports: observation.board.reports,
-                        in: repository,
-                        world
-                    )
-                }
+                try await report.audit(
+                    beside: observation,
+                    of: cluster,
+                    in: repository,
+                    isWhole: checksWholeStore,
+                    world
+                )
                 return report
             }
             if change?.hasTurns == true, let line = change?.summary, line != summary {
@@ -90,13 +73,40 @@ extension ValidationReport {
         }
     }
 
-    /// What `validate` says about an unfinished rolling update.
-    static func rolloutWarnings(
-        of name: String,
-        in repository: ClusterRepository
-    ) async throws -> [ValidationReport.Problem] {
-        guard let record = try await repository.rollout(of: name)?.record else { return [] }
-        let message = "is not finished; \(record.state); see kopslite rolling-update cluster \(name)"
-        return [.init(kind: "RollingUpdate", name: name, message: message)]
+    /// Judges one observation.
+    init(of validation: ClusterValidation, in repository: ClusterRepository, judgesPolicies: Bool) {
+        let observation = validation.observation
+        self = validation.report()
+        problems += judgesPolicies ? observation.policies.problems : []
+        warnings += (judgesPolicies ? [] : observation.policies.problems) + observation.policies.warnings
+        warnings += observation.rollout + LocalStore.warnings(of: validation.cluster, in: repository.store.url)
+    }
+
+    /// Adds the findings that no wait would change.
+    mutating func audit(
+        beside observation: ClusterObservation,
+        of cluster: ResolvedCluster,
+        in repository: ClusterRepository,
+        isWhole: Bool = false,
+        _ world: any World
+    ) async throws {
+        let findings = try await StoreAudit(of: cluster, in: repository, isWhole: isWhole)
+            .findings(beside: observation)
+        problems += findings.problems.map {
+            Problem(kind: "Store", name: cluster.name, message: $0, needsOperator: true)
+        }
+        warnings += findings.warnings.map { Problem(kind: "Store", name: cluster.name, message: $0) }
+        warnings += try await UncheckedParts.warnings("the store's disk", of: cluster.name) {
+            let warning = try await StoreSpace.of(repository.store)?.warning
+            return warning.map { [Problem(kind: "Store", name: cluster.name, message: $0)] } ?? []
+        }
+        warnings += try await UncheckedParts.warnings("DNS and gossip", of: cluster.name) {
+            try await CarrierSurvey.warnings(
+                of: cluster,
+                reports: observation.board.reports,
+                in: repository,
+                world
+            )
+        }
     }
 }

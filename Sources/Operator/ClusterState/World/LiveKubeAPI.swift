@@ -11,16 +11,20 @@ package struct LiveKubeAPI: KubernetesAPI {
     let clients: [KubeClient]
     /// Each API server alone, by machine, as far as it has an address of its own for operators.
     package internal(set) var servers: [String: LiveKubeAPI] = [:]
+    /// How long each server may take for a read, if not as long as its client allows.
+    fileprivate var readLimit: Duration?
 
     package init(clients: [KubeClient]) {
         self.clients = clients
     }
 
-    package func get(_ path: String) async throws -> JSONValue { try await first { try await $0.get(path) } ?? .null }
+    package func get(_ path: String) async throws -> JSONValue { try await get(path, fields: .all) }
     package func delete(_ path: String) async throws { _ = try await first { try await $0.delete(path) } }
 
     fileprivate func get(_ path: String, fields: FieldMask) async throws -> JSONValue {
-        try await first { try await $0.get(path, fields: fields) } ?? .null
+        try await first { client in
+            try await TimeLimit.within(readLimit) { try await client.get(path, fields: fields) }
+        } ?? .null
     }
 
     package func merge(_ patch: JSONValue, into path: String) async throws {
@@ -60,6 +64,28 @@ package struct LiveKubeAPI: KubernetesAPI {
         return nil
     }
 
+    /// The same for somebody who cannot wait: all servers are asked at once, and each has to read from etcd in time.
+    ///
+    /// - Throws: Why the first does not answer, if none does.
+    package func withoutSilentAddress(
+        within limit: Duration
+    ) async throws -> (address: String, reason: String, others: Self)? {
+        let probes = clients.map { client in
+            Task { try await Self(clients: [client]).limitingReads(to: limit).requireWorking() }
+        }
+        defer { for probe in probes { probe.cancel() } }
+        var silence: FetchError?
+        for (index, probe) in probes.enumerated() {
+            if case .failure(let error as FetchError) = await probe.result {
+                silence = silence ?? error
+                continue
+            }
+            return silence.map { (clients[0].address ?? "", "\($0)", Self(clients: Array(clients[index...]))) }
+        }
+        if let silence { throw silence }
+        return nil
+    }
+
     private func first<Value>(_ body: (KubeClient) async throws -> Value) async throws -> Value {
         for client in clients.dropLast() {
             do { return try await body(client) } catch is FetchError {}
@@ -69,6 +95,13 @@ package struct LiveKubeAPI: KubernetesAPI {
 }
 
 extension KubernetesAPI {
+    /// The same client, which waits only so long for an object or a list; `nil` sets no further limit.
+    package func limitingReads(to limit: Duration?) -> any KubernetesAPI {
+        guard var live = self as? LiveKubeAPI else { return self }
+        live.readLimit = limit
+        return live
+    }
+
     /// Some fields of each item of a list; decoding all of a long list takes longer than fetching it.
     ///
     /// Other clients lose the same fields, so that reading one that the mask lacks also fails with a fake server.
