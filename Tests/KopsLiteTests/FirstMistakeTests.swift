@@ -8,9 +8,11 @@ import Testing
     private static let metal = "create cluster lab.example.com --cloud metal --network-cidr 10.0.0.0/24"
 
     @Test(arguments: [
-        ("status", "kopslite validate cluster"), ("get nodes", "kopslite get instances"),
+        ("get nodes", "kopslite status"), ("get nodes", "kopslite get instances"),
         ("uninstall", "kopslite reset"),
-        ("update demo.example.com", "kopslite update cluster"),
+        ("edit demo.example.com", "kopslite edit cluster"),
+        ("export kubeconfig demo.example.com --admin --validity 1w", "the units s, m, h or d"),
+        ("rolling-update demo.example.com --drain-timeout 10", "the units s, m, h or d"),
         ("update cluster --yse", "'--yes'? See kopslite update"),
         ("create cluster a.example.com --cloud metal --network-cidr 192.168.1.10/24", "write 192.168.1.0/24"),
         ("set cluster demo.example.com spec.etcdClusters[0].backupStore=s3://a", "did you mean backups.backupStore?"),

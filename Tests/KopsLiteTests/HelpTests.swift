@@ -48,7 +48,7 @@ import Testing
     }
 
     @Test func helpThatNobodyHasAskedForIsAFailure() async {
-        for line in ["", "toolbox store", "update --"] {
+        for line in ["", "toolbox store", "export --"] {
             let result = await Bench().run(line)
             #expect(result.code == 1 && result.output.isEmpty, "\(line): \(result.text)")
             #expect(result.notes.contains("SUBCOMMANDS:") && result.notes.contains("\nerror: nothing was done"))
@@ -60,6 +60,35 @@ import Testing
         let full = try Invocation(words("validate cluster \(rest)"), in: .kopslite)
         let short = try Invocation(words("validate \(rest)"), in: .kopslite)
         #expect(short.path == full.path && short.arguments == full.arguments)
+    }
+
+    @Test(
+        arguments: ["update", "upgrade", "reconcile", "rolling-update", "watch"],
+        ["", "a.b", "a.b --state s3://a", "--name a.b", "--state=s3://a a.b"]
+    )
+    func theOtherVerbsNeedNoNoun(verb: String, rest: String) throws {
+        let full = try Invocation(words("\(verb) cluster \(rest)"), in: .kopslite)
+        let short = try Invocation(words("\(verb) \(rest)"), in: .kopslite)
+        #expect(short.path == full.path && short.arguments == full.arguments)
+    }
+
+    @Test(arguments: ["update", "upgrade", "reconcile", "rolling-update", "watch", "status"])
+    func aBareVerbDoesItsJobOrFails(verb: String) async {
+        await Bench().run(verb).expectRefusal("no cluster given")
+    }
+
+    @Test func aVerbWithoutItsNounHasItsEffect() async throws {
+        let bench = try await Bench.withGeneration()
+        try await bench.succeed("set cluster demo.example.com spec.kubelet.maxPods=50", "update demo.example.com --yes")
+        #expect(try await bench.succeed("log demo.example.com").contains("kubelet.maxPods"))
+    }
+
+    @Test func theCommandsAreGroupedByTask() throws {
+        #expect(Root.configuration.ungroupedSubcommands.isEmpty)
+        let help = HelpWriter(dialect: .kops, program: "kops").completed(try plainHelp([]))
+        let marks = ["SET-UP SUBCOMMANDS:", "\n  enroll ", "INSPECTION SUBCOMMANDS:", "\n  status ", "See 'kops help"]
+        let places = try marks.map { try #require(help.firstRange(of: $0), "\($0)").lowerBound }
+        #expect(places == places.sorted())
     }
 
     @Test func validateStillHasItsHelpAndCorrectsItsNoun() async throws {

@@ -7,6 +7,7 @@ import Testing
 @Suite(.tier(.integration)) struct ShellCompletionTests {
     @Test(arguments: [
         ("rolling", ["rolling-update"]), ("get clu", ["clusters"]), ("update cluster d", ["demo.example.com"]),
+        ("upgrade d", ["demo.example.com"]), ("reconcile --ye", ["--yes"]), ("sta", ["status"]), ("enr", ["enroll"]),
         ("edit ig --name demo.example.com no", ["nodes"]), ("--name demo.example.com edit ig no", ["nodes"]),
         ("rolling-update cluster --instance-group c", ["control-plane-local-a"]), ("delete instance no", ["nodes-1"]),
         ("create cluster --cloud me", ["metal"]), ("create cluster --cloud=a", ["--cloud=aws"]),

@@ -10,19 +10,46 @@ struct Root: ParsableCommand {
         abstract: "Create and operate Kubernetes clusters from a state store.",
         discussion: Trace.help,
         version: Release.version,
-        subcommands: [
-            CreateCommand.self, InitCommand.self, ResetCommand.self, EditCommand.self, SetCommand.self,
-            UnsetCommand.self,
-            ReplaceCommand.self,
-            GetCommand.self, ExplainCommand.self, UpdateCommand.self, RollingUpdateCommand.self, ReconcileCommand.self,
-            UpgradeCommand.self, PreflightCommand.self,
-            BundleCommand.self,
-            LogCommand.self,
-            DiffCommand.self, RevertCommand.self, PromoteCommand.self, TrustCommand.self, DistrustCommand.self,
-            ImportCommand.self, AdoptCommand.self, RecoverCommand.self,
-            ValidateCommand.self, WatchCommand.self, ExportCommand.self,
-            DeleteCommand.self, EtcdCommand.self, ToolboxCommand.self, HelpersCommand.self, CompletionCommand.self,
-            VersionCommand.self,
+        groupedSubcommands: [
+            CommandGroup(
+                name: "Set-up",
+                subcommands: [
+                    InitCommand.self, ToolboxEnroll.self, CreateCommand.self, PreflightCommand.self, ExportCommand.self,
+                ]
+            ),
+            CommandGroup(
+                name: "Inspection",
+                subcommands: [
+                    ClusterStatusCommand.self, ValidateCommand.self, WatchCommand.self, GetCommand.self,
+                    LogCommand.self, DiffCommand.self,
+                ]
+            ),
+            CommandGroup(
+                name: "Configuration",
+                subcommands: [
+                    SetCommand.self, UnsetCommand.self, EditCommand.self, ReplaceCommand.self, ExplainCommand.self,
+                ]
+            ),
+            CommandGroup(
+                name: "Rollout",
+                subcommands: [
+                    ReconcileCommand.self, UpgradeCommand.self, RevertCommand.self, UpdateCommand.self,
+                    RollingUpdateCommand.self,
+                ]
+            ),
+            CommandGroup(name: "Backup and recovery", subcommands: [EtcdCommand.self, RecoverCommand.self]),
+            CommandGroup(name: "Removal", subcommands: [DeleteCommand.self, ResetCommand.self]),
+            CommandGroup(
+                name: "Key rotation",
+                subcommands: [PromoteCommand.self, TrustCommand.self, DistrustCommand.self, ImportCommand.self]
+            ),
+            CommandGroup(
+                name: "Other",
+                subcommands: [
+                    ToolboxCommand.self, BundleCommand.self, AdoptCommand.self, CompletionCommand.self,
+                    HelpersCommand.self, VersionCommand.self,
+                ]
+            ),
         ]
     )
 }

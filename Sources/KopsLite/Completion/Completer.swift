@@ -58,7 +58,7 @@ struct Completer {
 
     private var operand: JSONValue? {
         let all = arguments.filter { $0["kind"] == "positional" }
-        guard subcommands.isEmpty else { return .none }
+        guard subcommands.isEmpty || command["defaultSubcommand"] == "cluster" else { return .none }
         return operands.count < all.count ? all[operands.count] : all.last { $0["isRepeating"] == true }
     }
 

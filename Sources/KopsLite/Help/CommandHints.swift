@@ -7,10 +7,9 @@ import ClusterState
 enum CommandHints {
     private static let remedies = [
         "backup": "use kopslite etcd backup NAME; for a file, use kopslite etcd export NAME --out FILE",
-        "get nodes": "use kubectl get nodes, or kopslite get instances --name NAME",
+        "get nodes": "use kubectl get nodes, kopslite status NAME, or kopslite get instances --name NAME",
         "restore":
             "use kopslite etcd restore NAME; if the store is lost too, use kopslite recover cluster NAME --from FILE",
-        "status": "use kopslite validate cluster NAME, or kopslite get instances --name NAME",
         "uninstall":
             "on a machine of init, use kopslite reset; on a worker, nodeup reset; and else kopslite delete cluster NAME",
     ]

@@ -17,6 +17,10 @@ extension Root {
         init
         init lab.example.com --address 192.168.1.11 --with-addons
         init --from backup --keyring keyring.json
+        enroll --host 192.168.1.12 --ssh-user admin
+        enroll lab.example.com --instance-group large --host 192.168.1.13
+        status demo.example.com
+        status demo.example.com -o json
         reset --yes
         toolbox store setup --host 192.168.1.5 --ssh-user admin
         toolbox move-store lab.example.com --to https://192.168.1.5:3980 --yes
@@ -64,8 +68,8 @@ extension Root {
         recover cluster demo.example.com --from demo.backup
         watch cluster demo.example.com
         export kubeconfig demo.example.com --admin
-        export join lab.example.com --instance-group nodes --host 192.168.1.12
-        export user-data lab.example.com --instance-group nodes --host 192.168.1.12 --out user-data
+        export join lab.example.com --host 192.168.1.12
+        export user-data lab.example.com --host 192.168.1.12 --out user-data
         delete cluster demo.example.com
         delete instancegroup large --name demo.example.com
         delete instance MACHINE --name demo.example.com

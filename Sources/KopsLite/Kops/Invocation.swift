@@ -39,12 +39,13 @@ struct Invocation {
             path.append(next._commandName)
             command = next
         }
-        // The tables of options know the command by its full name. A plain word after validate is a misspelled command.
-        if path == ["validate"], words.first.map({ $0.text.hasPrefix("-") || $0.text.contains(".") }) ?? true,
+        // The tables of options know the command by its full name. A plain word after the verb is a misspelled command.
+        if let implied = command.configuration.defaultSubcommand, implied._commandName == "cluster",
+            words.first.map({ $0.text.hasPrefix("-") || $0.text.contains(".") }) ?? true,
             !words.contains(where: { ["-h", "--help"].contains($0.text) })
         {
             path.append("cluster")
-            command = ValidateClusterCommand.self
+            command = implied
         }
         let operands = self.operands(in: words)
         let row = Self.table.command(for: path + operands.map { words[$0].text })
@@ -70,8 +71,8 @@ struct Invocation {
     /// Whether the command changes nothing in a cluster.
     var onlyReads: Bool {
         let readers = [
-            "get", "log", "diff", "watch", "validate", "export kubeconfig", "toolbox dump", "toolbox console",
-            "toolbox can-reach", "etcd status", "etcd backups", "etcd export",
+            "get", "log", "diff", "status", "watch", "validate", "export kubeconfig", "toolbox dump",
+            "toolbox console", "toolbox can-reach", "etcd status", "etcd backups", "etcd export",
         ]
         return readers.contains { path.joined(separator: " ").hasPrefix($0) } && !rest.contains("--copy")
     }

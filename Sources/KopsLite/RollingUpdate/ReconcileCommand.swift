@@ -8,7 +8,8 @@ struct ReconcileCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "reconcile",
         abstract: "Update a cluster and then its machines.",
-        subcommands: [ReconcileClusterCommand.self]
+        subcommands: [ReconcileClusterCommand.self],
+        defaultSubcommand: ReconcileClusterCommand.self
     )
 }
 

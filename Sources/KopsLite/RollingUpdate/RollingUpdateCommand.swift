@@ -9,7 +9,8 @@ struct RollingUpdateCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "rolling-update",
         abstract: "Bring a cluster's machines up to date.",
-        subcommands: [RollingUpdateClusterCommand.self]
+        subcommands: [RollingUpdateClusterCommand.self],
+        defaultSubcommand: RollingUpdateClusterCommand.self
     )
 }
 

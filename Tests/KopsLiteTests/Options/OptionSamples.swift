@@ -136,6 +136,9 @@ struct OptionSamples: Sendable, CustomStringConvertible {
           --set=spec.kubelet.maxPods=80 --unset=spec.kubelet.anonymousAuth
         edit instancegroup nodes --set spec.maxSize=7
           --set=spec.maxSize=8 --unset=spec.nodeLabels
+        enroll --host 10.0.0.7
+          --cluster --ssh-user --ssh-port --ignore as toolbox enroll
+          --instance-group --host --machine --etcd-volume --credentials as export join
         etcd backup
           --wait > EtcdBackupTests
           --etcd-cluster=bogus !
@@ -284,6 +287,9 @@ struct OptionSamples: Sendable, CustomStringConvertible {
           --cloudonly > RollingUpdateTests otherGroups
           --force > NodeDrainTests balancers
           --reboot > RollingRebootTests onlyTheFlagRebootsAndValidateNamesIt
+          --api-server --use-kubeconfig as validate cluster
+        status
+          --output=json
           --api-server --use-kubeconfig as validate cluster
         toolbox boot-config --group nodes --machine nodes-1 --address 10.64.0.2
           --address=10.64.0.3

@@ -12,7 +12,8 @@ struct UpdateCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "update",
         abstract: "Update a cluster.",
-        subcommands: [UpdateClusterCommand.self]
+        subcommands: [UpdateClusterCommand.self],
+        defaultSubcommand: UpdateClusterCommand.self
     )
 }
 

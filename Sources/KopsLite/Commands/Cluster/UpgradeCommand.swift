@@ -10,7 +10,8 @@ struct UpgradeCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "upgrade",
         abstract: "Upgrade a cluster.",
-        subcommands: [UpgradeClusterCommand.self]
+        subcommands: [UpgradeClusterCommand.self],
+        defaultSubcommand: UpgradeClusterCommand.self
     )
 }
 

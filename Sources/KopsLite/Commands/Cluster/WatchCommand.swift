@@ -11,7 +11,8 @@ struct WatchCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "watch",
         abstract: "Watch a cluster's machines.",
-        subcommands: [WatchClusterCommand.self]
+        subcommands: [WatchClusterCommand.self],
+        defaultSubcommand: WatchClusterCommand.self
     )
 }
 

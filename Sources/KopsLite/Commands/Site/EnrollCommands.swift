@@ -6,8 +6,8 @@ import Site
 
 struct HostOptions: ParsableArguments {
     @OptionGroup var target: ClusterArguments
-    @Option(help: "The instance group to join.")
-    var instanceGroup: String
+    @Option(help: "The instance group to join; defaults to an enrolled machine's own, or to the only group of workers.")
+    var instanceGroup: String?
     @Option(help: "The machine's IPv4 address in the cluster's network.")
     var host: String
     @Option(help: "The name of its node; defaults to its host name over ssh, otherwise to GROUP-1, GROUP-2 and so on.")
@@ -26,12 +26,31 @@ struct HostOptions: ParsableArguments {
         let cluster = try await ClusterResolver(in: repository).resolvedToInspect(
             try target.nameOption.resolve(target.clusterName ?? name, in: context)
         )
-        var enrollment = try Enrollment(of: login, into: instanceGroup, of: cluster, in: repository, context.world)
+        var enrollment = try Enrollment(of: login, into: group(in: cluster), of: cluster, in: repository, context.world)
         enrollment.machine = machine
         enrollment.note = { [console = context.console] in console.note($0) }
         enrollment.credentials = try credentials.map(context.readFile)
         enrollment.etcdVolumes = try Self.volumes(in: etcdVolume)
         return enrollment
+    }
+
+    private func group(in cluster: ResolvedCluster) throws -> String {
+        let known = cluster.hosts.first { $0.name == machine } ?? cluster.hosts.first { $0.login.address == host }
+        if let group = instanceGroup ?? known?.group { return group }
+        let workers = cluster.groups.filter { $0.spec.role.role == .node }.map(\.metadata.name)
+        // A cloud that launches its machines refuses the enrollment, whatever the group.
+        if workers.count == 1 || cluster.launching.providesMachines { return workers.first ?? "" }
+        guard workers.isEmpty else {
+            throw CommandFailure(
+                "\(cluster.name) has several groups of workers: \(workers.joined(separator: ", "))",
+                remedy: "choose one with --instance-group"
+            )
+        }
+        throw CommandFailure(
+            "\(cluster.name) has no group of workers",
+            remedy: "name another group with --instance-group, or add one: kopslite create instancegroup nodes --name"
+                + " \(cluster.name)"
+        )
     }
 
     /// The values of `--etcd-volume`, by etcd cluster.

@@ -167,7 +167,11 @@ import Testing
     @Test func laterCommandsFindTheClusterButDoNotDeleteIt() async throws {
         let bench = try await joined()
         let warning = "all backups are on this machine's own disk"
-        #expect(await bench.run("validate cluster").exited(2).output.contains(warning))
+        let first = await bench.run("validate cluster").exited(2).output
+        #expect(first.contains(warning) && first.contains("NODE STATUS") && !first.contains("MACHINETYPE"))
+        #expect(await bench.run("status").exited(2).output.hasPrefix("Your cluster \(name) is not ready"))
+        try await bench.succeed("set cluster spec.etcdClusters[0].backups.backupStore=file://\(LocalStore.directory)/a")
+        #expect(await bench.run("validate").exited(2).output.contains("is on the same disk as the state store"))
         try await bench.succeed("set cluster spec.etcdClusters[0].backups.backupStore=s3://second/backups")
         let validated = await bench.run("validate cluster")
         #expect(validated.code == 2 && !validated.output.contains(warning), "\(validated.text)")
