@@ -41,6 +41,8 @@ struct Kubeconfig {
     /// The entry of `users` that a context has; `nil` if there is no such context, or it has none.
     func user(ofContext name: String) -> String? { body(.context, name)?["user"]?.scalar?.string }
 
+    func server(of cluster: String) -> String? { body(.cluster, cluster)?["server"]?.scalar?.string }
+
     /// Whether an entry of `users` has credentials that are not known to be somebody's.
     func hasCredentials(_ entry: String, ofOtherThan username: String) -> Bool {
         guard let user = body(.user, entry), user.mapping?.isEmpty == false else { return false }

@@ -132,6 +132,16 @@ struct KubectlConfiguration {
         }
     }
 
+    /// Gives a cluster another server, if it has the former one.
+    func move(_ name: String, from former: String, to server: String, clock: any Clock<Duration>) async throws {
+        guard file(withContext: name) != nil else { return }
+        try await change(by: clock) { configs in
+            for index in configs.indices where configs[index].server(of: name) == former {
+                configs[index].set(.cluster, name, ["server": server])
+            }
+        }
+    }
+
     /// Removes the cluster, context and user of a name, and the current context if it is that one.
     func remove(_ name: String, clock: any Clock<Duration>) async throws {
         try await change(by: clock) { configs in

@@ -41,12 +41,15 @@ struct NetworkProbe {
     private func addressSymptoms() async throws -> [Symptom] {
         let boot = context.inputs.boot
         guard IPv4Address(boot.address) != nil, try await !node.hasAddress(boot.address) else { return [] }
+        // What an enrolled machine needs depends on the other machines.
+        let isEnrolled = !context.inputs.config.facts.launching.providesMachines
+        let remedy = isEnrolled ? "see kopslite validate cluster \(boot.clusterName)" : context.replacement
         let failure = Failure(
             .permanent,
             code: AgentFailure.lostAddressCode,
             "no link of this machine has its address \(boot.address)",
             hint:
-                "if it is a copy of another machine, switch it off; otherwise give it that address again, or \(context.replacement)"
+                "if it is a copy of another machine, switch it off; otherwise give it that address again, or \(remedy)"
         )
         // A copy needs the time to find out that it is one.
         return [Symptom(.fault(after: .seconds(45)), of: Self.address, failure)]

@@ -53,6 +53,8 @@ struct ClusterValidation {
         problems += healthProblems() + workloadProblems() + versionProblems() + runtimeProblems()
         problems += observation.paths.flatMap(\.problems) + observation.staleStatuses + observation.unchecked
         problems += observation.addons?.findings(ofRequired: true) ?? []
+        let addresses = LostAddresses(in: self)
+        problems = addresses.problems + addresses.excusing(problems)
         let copies = CopiedMachines(in: self)
         problems = copies.problems + copies.excusing(problems)
         // Whatever else is wrong says more.
@@ -232,8 +234,10 @@ struct ClusterValidation {
             let since = observation.nodes?.first(where: { $0.objectName == machine })?.readinessChanged,
             observation.taken.timeIntervalSince(since) > 120
         else { return log }
-        return
-            "\(log); unless that shows something to mend, \(cluster.advice.replacing(machine, of: found.instanceGroup))"
+        let moved = cluster.hosts.first { $0.name == machine }
+            .map { "; if it has a new address, \(cluster.advice(forNewAddressOf: $0))" }
+        return "\(moved ?? "")\(log); unless that shows something to mend, "
+            + cluster.advice.replacing(machine, of: found.instanceGroup)
     }
 
     /// The Nodes whose machines the cluster does not have, where that is a fault.

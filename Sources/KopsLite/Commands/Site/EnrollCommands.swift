@@ -26,8 +26,7 @@ struct HostOptions: ParsableArguments {
         let cluster = try await ClusterResolver(in: repository).resolvedToInspect(
             try target.nameOption.resolve(target.clusterName ?? name, in: context)
         )
-        var enrollment = try Enrollment(of: login, into: group(in: cluster), of: cluster, in: repository, context.world)
-        enrollment.machine = machine
+        var enrollment = try Enrollment(of: login, named: machine, into: group(in: cluster), of: cluster, in: repository, context.world)
         enrollment.note = { [console = context.console] in console.note($0) }
         enrollment.credentials = try credentials.map(context.readFile)
         enrollment.etcdVolumes = try Self.volumes(in: etcdVolume)
@@ -105,7 +104,7 @@ struct ExportJoinCommand: ContextCommand {
 struct ToolboxEnroll: ContextCommand {
     static let configuration = CommandConfiguration(
         commandName: "enroll",
-        abstract: "Add a machine to a bare-metal cluster over ssh.",
+        abstract: "Add a machine to a bare-metal cluster over ssh, or give a worker its new address.",
         discussion:
             "Uses your ssh configuration, or the file $KOPSLITE_SSH_CONFIG. Copies nodeup to a machine that lacks it."
     )
@@ -119,6 +118,8 @@ struct ToolboxEnroll: ContextCommand {
     var sshPort: UInt16?
     @Option(help: "The code of a preflight finding to ignore; may be repeated.")
     var ignore: [String] = []
+    @Flag(help: "For the new address of the worker in --machine: print a line to run there as root, instead of using ssh.")
+    var script = false
 
     func validate() throws {
         if cluster != nil, options.target.clusterName != nil { throw ValidationError("name the cluster only once") }
@@ -126,8 +127,8 @@ struct ToolboxEnroll: ContextCommand {
 
     func run(in context: CommandContext) async throws {
         let login = SSHLogin(address: options.host, user: sshUser, port: sshPort)
-        try await options.enrollment(of: login, named: cluster, in: context).join(ignoring: ignore) {
-            context.console.line($0)
-        }
+        let enrollment = try await options.enrollment(of: login, named: cluster, in: context)
+        if script { return context.console.line(try await enrollment.lineForNewAddress()) }
+        try await enrollment.join(ignoring: ignore, progress: context.console.line)
     }
 }

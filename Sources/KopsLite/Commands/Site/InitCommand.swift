@@ -14,13 +14,14 @@ struct InitCommand: ContextCommand {
         abstract: "Make this machine a whole cluster, with the state store on its own disk.",
         discussion: """
             It needs root, and the packages nodeup and protokube. The store is \(LocalStore.directory), where root's \
-            later commands find it. If it was interrupted, run it again.
+            later commands find it. If it was interrupted, run it again. If the machine's address has changed, \
+            pass the new one in --address: that shows the steps, and with --yes takes them.
             """
     )
 
     @Argument(help: "The cluster's DNS name; defaults to MACHINE.kopslite.local.")
     var clusterName: String?
-    @Option(help: "The machine's fixed IPv4 address; defaults to that of its default route.")
+    @Option(help: "The machine's fixed IPv4 address; defaults to that of its default route. On a cluster's only control plane, its new one.")
     var address: String?
     @Option(help: "The name of its node; defaults to its host name.")
     var machine: String?
@@ -42,6 +43,8 @@ struct InitCommand: ContextCommand {
     var specs: String?
     @Flag(help: "With --from: go on although changes are undone, or the source has a distrusted key.")
     var acceptDifferences = false
+    @Flag(name: [.short, .long], help: "Move the cluster's only control plane to the new address in --address.")
+    var yes = false
     @OptionGroup var software: SoftwareOptions
     @OptionGroup var fields: FieldOptions
     @OptionGroup var digests: DigestOption
@@ -65,7 +68,8 @@ struct InitCommand: ContextCommand {
     }
 
     func run(in context: CommandContext) async throws {
-        let store = context.ownCluster?.store ?? LocalStore.url
+        let readdressed = try await machineWithNewAddress(in: context)
+        let store = readdressed?.store ?? context.ownCluster?.store ?? LocalStore.url
         func open(with keyring: String?) throws -> ClusterRepository {
             var state = try StateOption.parse(["--state", store])
             state.keyring = keyring
@@ -86,7 +90,10 @@ struct InitCommand: ContextCommand {
         let repository = try open(with: nil)
         let pending = try await recovery.interrupted()
         let name: String
-        if let joined = context.ownCluster?.name {
+        if let readdressed, let address {
+            name = readdressed.cluster
+            guard try await change(readdressed, to: address, in: repository, context) else { return }
+        } else if let joined = context.ownCluster?.name {
             if from != nil, pending == nil { throw SiteRecovery.occupied(by: joined) }
             name = joined
             try await setup.resume(name)
@@ -132,15 +139,58 @@ struct InitCommand: ContextCommand {
             context.console.note("warning: \(warning.kind) \(warning.name): \(warning.message)")
         }
         context.console.line("Your cluster \(name) is ready, and nothing is left to do. As root:")
-        context.console.line(" * use it: kubectl --kubeconfig /etc/kubernetes/admin.conf get nodes")
+        context.console.line(" * use it: kubectl get nodes")
+        context.console.line(" * see how it is doing: kopslite status \(name)")
         context.console.line(" * try real traffic: kopslite validate cluster \(name) --deep")
-        context.console.line(" * add a worker: kopslite toolbox enroll \(name) --instance-group nodes --host ADDRESS")
+        context.console.line(" * add a worker: kopslite enroll \(name) --host ADDRESS")
         guard !cluster.cluster.spec.hasNodeBalancer else { return }
         let settings = SiteOptions.addonFields.dropLast().map { "spec.\($0)" }.joined(separator: " ")
         context.console.note(
             "Claims, LoadBalancers and Ingresses stay pending without init --with-addons. To add them now: kopslite set"
                 + " cluster \(name) \(settings), and then kopslite update cluster \(name) --yes"
         )
+    }
+
+    /// This machine, if it has joined a cluster and is to take the address in `--address`.
+    ///
+    /// - Throws: ``CommandFailure`` if it has lost its address and is given none, since the cluster would never be ready.
+    private func machineWithNewAddress(in context: CommandContext) async throws -> JoinedMachine? {
+        let machine = try await LocalHost(in: context.world)
+        guard from == nil, let joined = try await JoinedMachine(behind: RootShell(in: context.world)) else { return nil }
+        guard clusterName ?? joined.cluster == joined.cluster else { return nil }
+        if let address, address != joined.address || yes { return joined }
+        guard try await !machine.has(joined.address) else { return nil }
+        throw CommandFailure(
+            "this machine no longer has its address \(joined.address)",
+            remedy: "give it that address again, or run kopslite init \(joined.cluster) --address ADDRESS"
+        )
+    }
+
+    /// Returns whether all machines know of the address, so that the cluster can become ready.
+    private func change(
+        _ machine: JoinedMachine,
+        to address: String,
+        in repository: ClusterRepository,
+        _ context: CommandContext
+    ) async throws -> Bool {
+        let (console, world) = (context.console, context.world)
+        let change = try await ControlPlaneAddressChange(of: machine, to: address, in: repository, world)
+        guard yes else {
+            change.preview.forEach(console.line)
+            console.line("\nMust specify --yes to change the address")
+            return false
+        }
+        try await change.record(progress: console.line)
+        try await KubectlConfiguration(environment: world.environment)?.move(
+            machine.cluster,
+            from: "https://\(machine.address):\(change.apiPort)",
+            to: "https://\(address):\(change.apiPort)",
+            clock: world.clock
+        )
+        let left = try await change.apply(progress: console.line)
+        console.line("\(machine.name) is ready at \(address). On other computers, export the kubeconfig again.")
+        left.forEach(console.line)
+        return left.isEmpty
     }
 
     private func siteOptions() throws -> SiteOptions {

@@ -3,6 +3,7 @@ import Clouds
 import ClusterAPI
 import ClusterState
 import Core
+import Etcd
 import Foundation
 import StateStore
 import SystemPackage
@@ -10,12 +11,23 @@ import SystemPackage
 extension Enrollment {
     /// Joins the machine over ssh, by default under its host name, and waits until nodeup has set it up.
     ///
-    /// A machine without nodeup gets the one of the current generation. `ignored` are codes of preflight findings.
+    /// A worker that has joined already only takes the address. A machine without nodeup gets the one of the current generation. `ignored` are codes of preflight findings.
     /// For the first machine of its architecture in a group, a generation with its files is published.
     package func join(ignoring ignored: [String] = [], progress: (String) -> Void) async throws {
         // What the store alone refuses is refused without a login.
         _ = try await generation()
+        if let found = try await JoinedMachine(behind: RootShell(login, in: world)), found.cluster == cluster.name,
+            let listed = cluster.hosts.first(where: { $0.name == found.name })
+        {
+            return try await WorkerAddressChange(of: listed, by: self).run(on: found, progress: progress)
+        }
         let architecture = try await machineArchitecture()
+        if let listed = cluster.hosts.first(where: { $0.name == machine }), listed.login.address != login.address {
+            throw CommandFailure(
+                "the machine at \(login.address) is not \(listed.name), which is already enrolled at \(listed.login.address)",
+                remedy: "check --host; to add this machine, choose another --machine"
+            )
+        }
         var named = self
         let hostName = try await run(["uname", "-n"]).prefix { $0 != "." }.lowercased()
         named.machine = machine ?? known?.name ?? hostName
@@ -60,6 +72,8 @@ extension Enrollment {
         guard known == nil else { return }
         try await world.cloud(named: cluster.rules.name, deletingFor: repository)
             .deleteMachine(document.boot.instance, of: cluster.name)
+        // Otherwise a recovery would bring it back.
+        _ = await RecoveryCopy(of: cluster.name, in: repository).renew(now: world.now)
     }
 
     private func provideNodeup(

@@ -35,6 +35,7 @@ package struct Enrollment: Sendable {
     /// - Throws: ``CommandFailure``.
     package init(
         of login: SSHLogin,
+        named machine: String? = nil,
         into group: String,
         of cluster: ResolvedCluster,
         in repository: ClusterRepository,
@@ -50,6 +51,11 @@ package struct Enrollment: Sendable {
             )
         }
         let isControlPlane = cluster.groups.first { $0.metadata.name == group }?.spec.role.role == .controlPlane
+        if let member = cluster.hosts.first(where: { $0.name == machine && $0.role == .controlPlane }),
+            member.login.address != login.address
+        {
+            throw Self.controlPlane(member, of: cluster)
+        }
         if isControlPlane { try LocalStore.refuseSecondControlPlane(at: login.address, of: cluster, in: repository) }
         guard let found = cluster.groups.first(where: { $0.metadata.name == group }) else {
             throw CommandFailure(
@@ -57,25 +63,36 @@ package struct Enrollment: Sendable {
                 remedy: "existing instance groups: \(cluster.groups.map(\.metadata.name).joined(separator: ", "))"
             )
         }
-        let network = cluster.networkCIDR
-        guard let address = IPv4Address(login.address), network.contains(address),
-            network.lastUsable == nil || ![network.base, network.last].contains(address),
-            login.address != cluster.network.apiAddress
-        else {
-            throw CommandFailure(
-                "\"\(login.address)\" cannot be the address of a machine of \(cluster.name)",
-                remedy: "use the machine's own IPv4 address in \(cluster.networkCIDR), other than the API address"
-            )
-        }
-        try cluster.refuseBalancerAddresses(of: ["the new machine": login.address])
+        try cluster.requireMachineAddress(login.address, for: "the new machine")
         guard login.isValid else { throw CommandFailure("\"\(login.user ?? "")\" is not a user name") }
-        let former = cluster.hosts.first { $0.login.address == login.address }?.login
+        let former = (cluster.hosts.first { $0.login.address == login.address } ?? cluster.hosts.first { $0.name == machine })?.login
+        self.machine = machine
         self.login = SSHLogin(
             address: login.address,
             user: login.user ?? former?.user,
             port: login.port ?? former?.port
         )
         (self.group, self.cluster, self.repository, self.world) = (found, cluster, repository, world)
+    }
+
+    /// The refusal to enroll a control plane anew.
+    static func controlPlane(_ host: EnrolledHost, of cluster: ResolvedCluster) -> CommandFailure {
+        CommandFailure(
+            "\(host.name) is already enrolled as a control plane of \(cluster.name), at \(host.login.address)",
+            remedy: "use another --machine and --host; if \(host.name) has a new address, "
+                + cluster.advice(forNewAddressOf: host)
+        )
+    }
+
+    /// Lists the new address of a worker that ssh does not reach, and returns the line that tells it.
+    package func lineForNewAddress() async throws -> String {
+        guard let listed = cluster.hosts.first(where: { $0.name == machine }) else {
+            throw CommandFailure(
+                "--script is for an enrolled worker with a new address, and needs its name in --machine",
+                remedy: "a new machine joins without ssh by kopslite export join \(cluster.name) --host ADDRESS"
+            )
+        }
+        return try await WorkerAddressChange(of: listed, by: self).line()
     }
 
     /// Records the machine and returns its signed join document, which replaces any earlier one.
@@ -221,9 +238,11 @@ package struct Enrollment: Sendable {
             "first run kopslite delete instance \(other.name) --name \(cluster.name)"
         }
         if let other = others.first(where: { $0.name == host.name || $0.login.address == login.address }) {
+            if cluster.isOnlyControlPlane(other) { throw Self.controlPlane(other, of: cluster) }
+            let move = other.role == .controlPlane ? "" : "; if it has a new address, \(cluster.advice(forNewAddressOf: other))"
             throw CommandFailure(
                 "machine \(other.name) is already enrolled in \(other.group), at \(other.login.address)",
-                remedy: "use another --machine and --host, or \(deletion(of: other))"
+                remedy: "use another --machine and --host, or \(deletion(of: other))\(move)"
             )
         }
         let peers = others.filter { $0.group == host.group }

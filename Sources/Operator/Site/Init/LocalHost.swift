@@ -55,7 +55,7 @@ package struct LocalHost {
         )
     }
 
-    func has(_ address: String) async throws -> Bool { try await addresses().count { $0.text == address } == 1 }
+    package func has(_ address: String) async throws -> Bool { try await addresses().count { $0.text == address } == 1 }
 
     func usedNetworks() async throws -> UsedNetworks {
         try await UsedNetworks { try await output(of: ["ip", "-4", "-json"] + $0, from: "iproute2") }

@@ -157,7 +157,9 @@ package struct StoreMove {
             in: target,
             world
         )
-        return MoveScript(cluster: name, machine: host.name, url: url, credentials: grant.credentials).text
+        var script = MoveScript(cluster: name, machine: host.name)
+        script.follow(store: url, credentials: grant.credentials)
+        return script.text
     }
 
     private func probe() throws -> StoreKey { try StoreKey(parts: [name, "move-probe"]) }
