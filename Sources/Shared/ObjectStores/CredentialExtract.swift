@@ -12,7 +12,7 @@ package enum CredentialExtract {
     ///
     /// The input is a shared credentials file of AWS, the CSV of its console, or what `toolbox store grant` prints.
     package static func file(for store: String, from bytes: [UInt8], named source: String) throws(Failure) -> [UInt8] {
-        let text = String(decoding: bytes, as: UTF8.self)
+        let text = INIFile.text(of: bytes)
         let sections = INIFile(text).sections
         let isServed = store.hasPrefix("https://")
 
@@ -36,8 +36,21 @@ package enum CredentialExtract {
                     : "put the machine's own key into that section, or pass the CSV file of AWS' console as it was downloaded"
             )
         }
+        if let encoded = values["authorities"], isServed, HTTPSToken.certificates(in: encoded) == nil {
+            throw Failure(
+                .permanent,
+                code: "machine-credentials-unusable",
+                "\(source) has damaged authorities in the section [\(name)]",
+                hint: "copy the file again, without wrapping its lines"
+            )
+        }
         let lines = ["[\(name)]"] + names.compactMap { key in values[key].map { "\(key) = \($0)" } }
         return Array((lines.joined(separator: "\n") + "\n").utf8)
+    }
+
+    /// Whether a credentials file has a section for a served store, be it usable or not.
+    package static func hasSection(for store: String, in bytes: [UInt8]) -> Bool {
+        INIFile(INIFile.text(of: bytes)).sections[store.hasSuffix("/") ? String(store.dropLast()) : store] != nil
     }
 
     /// Whether a machine's file has the key that an environment leads its operator to.

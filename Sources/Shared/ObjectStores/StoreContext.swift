@@ -16,6 +16,8 @@ public struct StoreContext: Sendable {
     public var clock: any Clock<Duration>
     /// Whether a bucket on another machine may be reached without TLS; machines use the URL that an operator chose.
     public var allowsPlainHTTP = true
+    /// What `$KOPSLITE_CREDENTIALS` has given if it is a pipe, which can be read only once.
+    package var pipedCredentials: [UInt8]?
 
     /// Creates a context from its parts.
     public init(
@@ -67,6 +69,7 @@ public struct StoreContext: Sendable {
         var context = self
         context.environment = environment.filter { !$0.key.hasPrefix("AWS_") || $0.key.hasPrefix("AWS_ENDPOINT_URL") }
         context.environment["KOPSLITE_CREDENTIALS"] = credentialsFile
+        context.pipedCredentials = nil
         return context
     }
 }

@@ -136,6 +136,8 @@ public enum StoreError: Error, Sendable, Equatable, CustomStringConvertible {
         switch self {
         case .conflict: "check what changed, then run the command again"
         case .refused(let refusal): refusal.hint
+        case .unavailable(_, let reason) where reason.hasSuffix("No space left on device"):
+            "the store's disk is full; free space on it"
         case .unavailable: "check that the store exists and that this machine can reach it"
         case .badKey, .badURL, .corrupt: nil
         }

@@ -9,10 +9,10 @@ package struct PrivateFile {
 
     package init(_ path: String) { self.path = FilePath(path) }
 
-    /// The contents; `nil` if the file does not exist.
-    package func read() throws -> [UInt8]? {
-        guard isPipe else { return try contents() }
-        let bytes = try Self.pipes.withLock { $0[path] } ?? contents()
+    /// The contents; `nil` if the file does not exist, and an error if it has more bytes than `limit`.
+    package func read(limit: Int = 1 << 24) throws -> [UInt8]? {
+        guard isPipe else { return try contents(limit: limit) }
+        let bytes = try Self.pipes.withLock { $0[path] } ?? contents(limit: limit)
         guard bytes?.isEmpty != true else {
             throw CommandFailure("the pipe \(path) is empty", remedy: "check the command that fills it")
         }
@@ -35,9 +35,7 @@ package struct PrivateFile {
         }
     }
 
-    private func contents() throws -> [UInt8]? {
-        // An agent's program is the largest file, and a device may never end.
-        let limit = (try? path.stat())?.type == .regular ? 1 << 30 : 1 << 24
+    private func contents(limit: Int) throws -> [UInt8]? {
         do {
             let file = try FileDescriptor.open(path, .readOnly, options: [.closeOnExec])
             return try file.closeAfter {

@@ -43,9 +43,9 @@ package struct LiveWorld: World {
         var context = StoreContext.live
         context.allowsPlainHTTP = environment["KOPSLITE_ALLOW_HTTP"] == "1"
         var file = credentialsFile
-        if file == nil, environment["KOPSLITE_CREDENTIALS"] == nil, let own = OperatorTokens(in: self),
-            own.hasToken(for: url)
-        {
+        if file == nil, let named = context.variable("KOPSLITE_CREDENTIALS").map(PrivateFile.init) {
+            if named.isPipe { context.pipedCredentials = try named.read() }
+        } else if file == nil, let own = OperatorTokens(in: self), own.isChosen(for: url) {
             file = own.path
         }
         return try openStore(url, context: file.map(context.using(credentialsFile:)) ?? context)
@@ -57,7 +57,7 @@ package struct LiveWorld: World {
         let architecture = Architecture(qualifying: name)
         for folder in architecture == .current ? [""] : ["\(architecture)/", "../lib/kopslite/\(architecture)/"] {
             let path = program.removingLastComponent().appending(folder + architecture.plain(name))
-            if let bytes = try PrivateFile(path.string).read() { return bytes }
+            if let bytes = try PrivateFile(path.string).read(limit: 1 << 30) { return bytes }
         }
         return nil
     }

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
 import Foundation
 import ObjectStores
 
@@ -12,9 +13,14 @@ package struct OperatorTokens {
         path = "\(directory)/credentials"
     }
 
-    func hasToken(for url: String) -> Bool {
-        guard url.hasPrefix("https://"), let bytes = try? PrivateFile(path).read() else { return false }
-        return (try? CredentialExtract.file(for: url, from: bytes, named: path)) != nil
+    /// Whether a store gets its token from this file; one that is of no use is chosen too, so that the error names it.
+    func isChosen(for url: String) -> Bool {
+        guard url.hasPrefix("https://") else { return false }
+        do {
+            guard let bytes = try PrivateFile(path).read() else { return false }
+            if CredentialExtract.hasSection(for: url, in: bytes) { return true }
+        } catch {}
+        return !FileManager.default.isReadableFile(atPath: BootConfig.credentialsPath)
     }
 
     /// A later section replaces an earlier one of the same store.

@@ -29,7 +29,7 @@ actor CredentialChain {
 
     private static func find(_ context: StoreContext, store: String, region: String) async throws -> AWSCredentials {
         let providers: [any CredentialProvider] = [
-            EnvironmentCredentials(), MachineCredentialFile(), ProfileCredentials(region: region),
+            EnvironmentCredentials(), MachineCredentialFile(in: context), ProfileCredentials(region: region),
             ContainerCredentials(),
             InstanceCredentials(),
         ]

@@ -9,7 +9,19 @@ struct INIFile {
 
     /// A file that cannot be read is empty.
     init(at path: String) {
-        self.init(String(decoding: (try? Data(contentsOf: URL(filePath: path))) ?? Data(), as: UTF8.self))
+        self.init(Self.text(of: [UInt8]((try? Data(contentsOf: URL(filePath: path))) ?? Data())))
+    }
+
+    /// Decodes UTF-8, or the UTF-16 with a byte order mark that PowerShell writes.
+    static func text(of bytes: [UInt8]) -> String {
+        let isLittleEndian = bytes.starts(with: [0xFF, 0xFE])
+        guard isLittleEndian || bytes.starts(with: [0xFE, 0xFF]) else { return String(decoding: bytes, as: UTF8.self) }
+        var units: [UInt16] = []
+        for index in 1..<bytes.count / 2 {
+            let unit = UInt16(bytes[2 * index]) << 8 | UInt16(bytes[2 * index + 1])
+            units.append(isLittleEndian ? unit.byteSwapped : unit)
+        }
+        return String(decoding: units, as: UTF16.self)
     }
 
     init(_ text: String) {
@@ -18,7 +30,9 @@ struct INIFile {
             let (line, depth) = (Self.trimmed(raw), raw.prefix(while: \.isWhitespace).count)
             if line.isEmpty || line.hasPrefix("#") || line.hasPrefix(";") { continue }
             if line.hasPrefix("[") {
-                let name = Self.trimmed(line.dropFirst().prefix { $0 != "]" })
+                var name = Self.trimmed(line.dropFirst().prefix { $0 != "]" })
+                // A store's URL means the same with a slash at its end.
+                if name.hasPrefix("https://"), name.hasSuffix("/") { name.removeLast() }
                 sections[name] = sections[name] ?? [:]
                 (section, indentation) = (name, .max)
             } else if let section, let mark = line.firstIndex(where: { $0 == "=" || $0 == ":" }), depth <= indentation {

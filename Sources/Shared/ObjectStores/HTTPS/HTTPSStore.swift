@@ -103,16 +103,21 @@ public struct HTTPSStore: StateStore {
             decompresses: true,
             timeouts: .sending(body.count)
         )
-        if let token = HTTPSToken(for: url, in: context) {
-            token.authorize(&request)
-        } else if method != "GET" {
-            throw refusal("store-read-only", "cannot write \(key) without a token", HTTPSToken.remedy)
+        let token = HTTPSToken(for: url, in: context)
+        if token.isDamaged { throw refusal("credentials-unusable", token.origin, HTTPSToken.remedy) }
+        guard token.exists || method == "GET" else {
+            throw refusal("store-read-only", "cannot write \(key); \(token.origin)", HTTPSToken.remedy)
         }
-        return try await retries.run { try await attempt(request, key, wasLost: $0) }
+        token.authorize(&request)
+        return try await retries.run { try await attempt(request, key, with: token, wasLost: $0) }
     }
 
-    private func attempt(_ request: HTTPRequest, _ key: StoreKey, wasLost: Bool) async throws -> Retries.Outcome<Answer>
-    {
+    private func attempt(
+        _ request: HTTPRequest,
+        _ key: StoreKey,
+        with token: HTTPSToken,
+        wasLost: Bool
+    ) async throws -> Retries.Outcome<Answer> {
         let failure: FetchError
         do {
             let response = try await context.http.send(request)
@@ -122,11 +127,18 @@ public struct HTTPSStore: StateStore {
                 let reason = "\(method) \(key) returned status \(status), but not the answer of a state store"
                 return .passing(.unavailable(url: url, reason: reason), after: nil, mayHaveHappened: true)
             }
-            if let refusal = refusal(of: method, key, status: status) { throw refusal }
+            if let refusal = refusal(of: method, key, status: status, token.origin) { throw refusal }
+            if status == 507 {
+                let reason = "its host cannot write \(key): No space left on device"
+                return .passing(.unavailable(url: url, reason: reason), after: nil, mayHaveHappened: false)
+            }
             failure = .status(status, method: method, url: request.url, headers: response.headers)
         } catch let error as FetchError {
             guard error.code != "answer-too-large" else {
                 throw refusal("object-too-large", "\(key) is too large for a state store", "check who wrote it")
+            }
+            guard !["tls-untrusted", "tls-identity-invalid"].contains(error.code) else {
+                throw StoreError.unavailable(url: url, reason: "\(token.origin); \(error.message)")
             }
             failure = error
         }
@@ -144,10 +156,10 @@ public struct HTTPSStore: StateStore {
         return !isServed || version(in: response) != nil || request.url.hasSuffix("/\(index)")
     }
 
-    private func refusal(of method: String, _ key: StoreKey, status: Int) -> StoreError? {
+    private func refusal(of method: String, _ key: StoreKey, status: Int, _ origin: String) -> StoreError? {
         let said = "\(method) \(key) returned status \(status)"
         return switch status {
-        case 401: refusal("credentials-refused", said, HTTPSToken.remedy)
+        case 401: refusal("credentials-refused", "\(said); \(origin)", HTTPSToken.remedy)
         case 403: refusal("store-denied", said, "allow it on the web server, or use this machine's own token")
         case 409: .corrupt(key: key.description, reason: "the server has something other than a file there")
         case 413: refusal("object-too-large", said, "let the web server accept requests of 17 MiB")

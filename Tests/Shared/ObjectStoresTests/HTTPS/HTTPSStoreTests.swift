@@ -54,6 +54,59 @@ import Testing
         }
     }
 
+    private static let credentials =
+        "[https://host]\ntoken = ann~secret\nauthorities = \(Data("-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n".utf8).base64EncodedString())\n"
+
+    /// The error of a read from a server that has signed its own certificate, and the path of the credentials file.
+    private func read(with bytes: [UInt8]?, isPiped: Bool = false) async throws -> (error: String?, path: String) {
+        let file = TemporaryFile.file()
+        defer { try? FileManager.default.removeItem(at: file) }
+        if let bytes, !isPiped { try Data(bytes).write(to: file) }
+        let http = ScriptedHTTP { request in
+            guard request.identity != nil else { throw FetchError(.permanent, code: "tls-untrusted", "self-signed") }
+            return HTTPResponse(status: request.headers.contains { $0.1 == "Bearer ann~secret" } ? 404 : 401)
+        }
+        var context = StoreContext(http: http, environment: ["KOPSLITE_CREDENTIALS": file.path()])
+        if isPiped { context.pipedCredentials = bytes }
+        do { _ = try await HTTPSStore(url: "https://host/", context: context).read(StoreKey("a")) } catch {
+            return ("\(error)", file.path())
+        }
+        return (nil, file.path())
+    }
+
+    @Test func credentialsAreReadAsToolsWriteThem() async throws {
+        let units = Array(("\u{FEFF}" + Self.credentials.replacing("\n", with: "\r\n")).utf16)
+        let little: [UInt8] = units.flatMap { [UInt8($0 & 0xFF), UInt8($0 >> 8)] }
+        let big: [UInt8] = units.flatMap { [UInt8($0 >> 8), UInt8($0 & 0xFF)] }
+        for bytes in [little, big, Array(Self.credentials.replacing("host]", with: "host/]").utf8)] {
+            #expect(try await read(with: bytes).error == nil)
+        }
+        #expect(try await read(with: Array(Self.credentials.utf8), isPiped: true).error == nil)
+    }
+
+    @Test func aCredentialsFileThatIsOfNoUseIsNamed() async throws {
+        let text = Self.credentials
+        let wrapped = "\(text.dropLast(25))\n\(text.suffix(25))"
+        let faulty: [String?] = [
+            nil, "", wrapped, text.replacing("host", with: "other"), text.replacing("~secret", with: "~sec\nret"),
+        ]
+        for text in faulty {
+            let (error, path) = try await read(with: text.map { Array($0.utf8) })
+            #expect(error?.contains(path) == true && error?.contains("ann~") == false, "\(error ?? "")")
+        }
+    }
+
+    @Test func aFullDiskIsNamed() async throws {
+        let http = ScriptedHTTP { _ in HTTPResponse(status: 507) }
+        var context = StoreContext(http: http, environment: [:], clock: SimulatedClock())
+        context.pipedCredentials = Array(Self.credentials.utf8)
+        let store = try HTTPSStore(url: "https://host", context: context)
+        let error = await #expect(throws: StoreError.self) {
+            try await store.write([1], to: StoreKey("a"), when: .always)
+        }
+        #expect(error?.hint?.contains("disk is full") == true)
+    }
+
     @Test func nothingIsWritten() async throws {
         let store = try HTTPSStore(
             url: "https://host/dir",
