@@ -50,7 +50,9 @@ struct DeleteInstanceCommand: ContextCommand {
         let deletion = try await checked(among: launched)
         let host = try await repository.hosts(of: cluster).first { $0.name == machine }
         var hadToken = false
-        if host != nil, try await ServerRecord(in: repository.store) != nil {
+        let server = host == nil ? nil : try await ServerRecord(in: repository.store)
+        let serving = host?.storeAdvice(servedAt: server?.url ?? repository.store.url)
+        if server != nil {
             hadToken = try await repository.store.read(ClusterLayout(clusterName: cluster).token(of: machine)) != nil
         }
         let found = launched.first { $0.name == machine }
@@ -61,6 +63,7 @@ struct DeleteInstanceCommand: ContextCommand {
                 deletion.isThere ? "machine/\(machine)" : "leftovers of machine/\(machine), which no longer exists"
             )
             for duty in deletion.duties { context.console.line("  \(duty)") }
+            if let serving { context.console.line("  \(serving)") }
             if deletion.isThere, !draining.cloudonly {
                 context.console.note("It is drained first; --cloudonly skips that.")
             }
@@ -98,6 +101,7 @@ struct DeleteInstanceCommand: ContextCommand {
             context.console.note("warning: \(warning)")
         }
         context.console.line(host.resetAdvice)
+        if let serving { context.console.note("warning: \(serving)") }
         if hadToken {
             context.console.line("Its token for the state store is revoked.")
         } else if let advice = TokenAdvice.revoking(host.name, of: cluster, store: repository.store.url) {

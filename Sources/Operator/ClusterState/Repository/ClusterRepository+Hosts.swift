@@ -42,4 +42,10 @@ extension EnrolledHost {
     package var resetAdvice: String {
         "\(name) keeps running, with valid keys, until you run nodeup reset on \(login.address)"
     }
+
+    /// What to know before it is removed if it serves the store at a URL; `nil` if it does not.
+    package func storeAdvice(servedAt url: String) -> String? {
+        guard url.trimmingPrefix("https://").prefix(while: { !":/".contains($0) }) == login.address else { return nil }
+        return "\(name) also serves the state store \(url), which goes on; move the store before you switch it off"
+    }
 }
