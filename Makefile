@@ -186,6 +186,7 @@ test-scripts: test-build test-servers
 	@$(WITH_YAML) Tests/packaging/pins
 	@Tests/packaging/demo-release .build/debug/kopslite
 	@Tests/packaging/alerts .build/debug/kopslite
+	@Tests/packaging/served-store .build/debug/kopslite
 	@Tests/docs/kops-guides .build/debug
 	@Tests/docs/team .build/debug
 	@Tests/docs/first-hour .build/debug
@@ -204,7 +205,7 @@ test-releases: swift-tests
 	@printf '%s\n' $(call releases_in,served) | xargs -I RELEASE Tests/releases/open-served-fixture RELEASE .build/debug
 
 test-tools:
-	@packaging/tools python3 curl ip jq openssl patch xz shellcheck systemd-analyze nginx bind
+	@packaging/tools python3 curl ip jq openssl patch xz shellcheck systemd-analyze nginx fcgiwrap bind
 
 # In the long tests, the product runs these, and it looks in the system's folders alone.
 system-tools:

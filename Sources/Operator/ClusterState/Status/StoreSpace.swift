@@ -9,7 +9,7 @@ package struct StoreSpace: Codable, Sendable {
     package static let name = "kopslite-space.json"
 
     /// In bytes.
-    let size, free: Int64
+    package let size, free: Int64
 
     /// `nil` if there is no such directory.
     package static func measure(_ directory: String) throws -> Self? {

@@ -84,6 +84,23 @@ package struct ServedDirectory: Sendable {
         return difference == 0 ? record.holder : nil
     }
 
+    /// Runs one request of an enrolled machine at a time, across processes, by a lock on the record of its token.
+    func oneAtATime<Value>(
+        for machine: String,
+        of cluster: String,
+        _ body: () async throws -> Value
+    ) async throws -> Value {
+        let key = try ClusterLayout(clusterName: cluster).token(of: machine)
+        let file = try FileDescriptor.open(objects.directory.appending("\(key)"), .readOnly, options: [.closeOnExec])
+        defer { try? file.close() }
+        // As long as the store waits for its own locks.
+        for _ in 0..<2000 {
+            if flock(file.rawValue, LOCK_EX | LOCK_NB) == 0 { return try await body() }
+            try await Task.sleep(for: .milliseconds(5))
+        }
+        throw StoreError.unavailable(url: objects.url, reason: "another write of \(machine) does not end")
+    }
+
     private func record(named name: String) async throws -> Record? {
         if let file = try await files.read(Self.key(name)) {
             return try? JSONDecoder().decode(Record.self, from: Data(file.bytes))

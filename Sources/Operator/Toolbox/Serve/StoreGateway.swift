@@ -17,6 +17,8 @@ package struct StoreGateway: Sendable {
         var body: [UInt8] = []
         /// What went wrong on this host, for its log; clients are not told.
         package var fault: String?
+        /// Whether the web server may keep the body on its disk for a slow client.
+        var maySpool = true
 
         /// The output of a CGI program.
         package var bytes: [UInt8] {
@@ -24,6 +26,7 @@ package struct StoreGateway: Sendable {
             if status != 204 { lines += ["Content-Type: application/octet-stream", "Content-Length: \(body.count)"] }
             if status == 401 { lines.append("WWW-Authenticate: Bearer") }
             if status == 405 { lines.append("Allow: GET, PUT, DELETE") }
+            if !maySpool { lines.append("X-Accel-Buffering: no") }
             if let version { lines.append("ETag: \"\(version)\"") }
             return Array((lines + ["", ""]).joined(separator: "\r\n").utf8) + body
         }
@@ -31,11 +34,13 @@ package struct StoreGateway: Sendable {
         private static let phrases = [
             200: "OK", 204: "No Content", 400: "Bad Request", 401: "Unauthorized", 403: "Forbidden", 404: "Not Found",
             405: "Method Not Allowed", 409: "Conflict", 412: "Precondition Failed", 413: "Content Too Large",
-            503: "Service Unavailable",
+            503: "Service Unavailable", 507: "Insufficient Storage",
         ]
     }
 
     private static let quota = (count: 8, size: 1 << 20)
+    /// The bytes that downloads leave free on the disk, which etcd may share.
+    private static let reserve: Int64 = 512 << 20
 
     private let directory: ServedDirectory
     private let variables: [String: String]
@@ -47,13 +52,22 @@ package struct StoreGateway: Sendable {
     }
 
     /// Carries out the request, as far as its token allows.
+    ///
+    /// With the method `CHECK`, the web server asks whether it should read a body of `UPLOAD_LENGTH` bytes.
     package func reply() async -> Reply {
         do {
             guard let header = variables["HTTP_AUTHORIZATION"], header.hasPrefix("Bearer "),
                 let holder = try await directory.holder(of: String(header.dropFirst("Bearer ".count)))
             else { return Reply(status: 401) }
-            if holder.machine?.hasQuota == true, try await exceedsQuota() { return Reply(status: 413) }
-            return try await reply(to: holder)
+            let limited = holder.machine.flatMap { $0.hasQuota == true ? $0 : nil }
+            if variables["REQUEST_METHOD"] == "CHECK" {
+                let length = variables["UPLOAD_LENGTH"].flatMap { Int($0) } ?? 0
+                return Reply(status: limited != nil && length > Self.quota.size ? 413 : 204)
+            }
+            guard let limited, variables["REQUEST_METHOD"] == "PUT" else { return try await reply(to: holder) }
+            return try await directory.oneAtATime(for: holder.name, of: limited.cluster) {
+                try await exceedsQuota() ? Reply(status: 413) : reply(to: holder)
+            }
         } catch {
             return Self.reply(to: error)
         }
@@ -61,7 +75,6 @@ package struct StoreGateway: Sendable {
 
     /// A worker writes its ticket, and reports into a folder of its own.
     private func exceedsQuota() async throws -> Bool {
-        guard variables["REQUEST_METHOD"] == "PUT" else { return false }
         let key = try key()
         guard body.count <= Self.quota.size, key.parts.count <= 4 else { return true }
         guard key.parts.count == 4, key.parts[1] == "status" else { return false }
@@ -89,7 +102,12 @@ package struct StoreGateway: Sendable {
         case "GET":
             guard let object = try await store.read(key) else { return Reply(status: 404) }
             guard holder.mayHave(object, at: key) else { return Reply(status: 403) }
-            return Reply(status: 200, version: object.version, body: object.bytes)
+            var reply = Reply(status: 200, version: object.version, body: object.bytes)
+            // On a full disk, a spooled download would break off.
+            if object.bytes.count > 16 << 10, let space = try StoreSpace.measure(directory.objects.directory.string) {
+                reply.maySpool = space.free > Self.reserve
+            }
+            return reply
         case "PUT":
             guard body.count <= StoredObject.sizeLimit else { return Reply(status: 413) }
             // A body that was cut off must not become an object.
@@ -134,6 +152,9 @@ package struct StoreGateway: Sendable {
         case .refused: Reply(status: 403)
         case .conflict(_, _, let found): Reply(status: 412, version: found == "nothing" ? nil : ObjectVersion(found))
         case .corrupt: Reply(status: 409, fault: "\(error)")
+        case .unavailable(_, let reason)
+        where [Errno.noSpace, .diskQuotaExceeded].contains(where: { reason.hasSuffix("\($0)") }):
+            Reply(status: 507, fault: "\(error)")
         default: Reply(status: 503, fault: "\(error)")
         }
     }

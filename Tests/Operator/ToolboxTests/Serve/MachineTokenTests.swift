@@ -8,6 +8,7 @@ import Testing
 
 @testable import ClusterState
 @testable import CommandTesting
+@testable import Toolbox
 
 /// The tokens that enrolment issues for a store that kopslite serves.
 @Suite struct MachineTokenTests {
@@ -62,6 +63,37 @@ import Testing
         await #expect(throws: StoreError.self) { try await worker.read(key("head")) }
         _ = try await enroll()
         await #expect(throws: StoreError.self) { try await worker.read(key("head")) }
+    }
+
+    @Test func writesAtOnceKeepTheQuota() async throws {
+        let worker = try await enroll()
+        let keys = try (0..<24).map { try key("status/rack2/\($0)") }
+        await withTaskGroup(of: Void.self) { group in
+            for key in keys { group.addTask { _ = try? await worker.write([1], to: key, when: .always) } }
+        }
+        #expect(try await #require(bench.secondBucket).list(key("status/rack2")).count == 8)
+    }
+
+    @Test func theWebServerLearnsWhetherToReadABody() async throws {
+        let document = try await bench.exportJoin("--instance-group nodes --host 10.0.0.7 --machine rack2")
+        let words = String(decoding: try #require(document.credentials), as: UTF8.self).split(
+            whereSeparator: \.isWhitespace
+        )
+        let token = try #require(words.first { $0.contains("~") })
+        for (token, length, status) in [("\(token)", 1 << 20, 204), ("\(token)", 2 << 20, 413), ("\(token)0", 1, 401)] {
+            let variables = [
+                "REQUEST_METHOD": "CHECK", "UPLOAD_LENGTH": "\(length)", "HTTP_AUTHORIZATION": "Bearer \(token)",
+            ]
+            #expect(try await server.reply(variables, body: []).status == status)
+        }
+    }
+
+    @Test func thePlanSaysThatAWorkerServesTheStore() async throws {
+        _ = try await enroll()
+        let plan = "delete instance rack2 --name demo.example.com --cloudonly"
+        #expect(try await !bench.succeed(plan).contains("serves the state store"))
+        try await ServerRecord(url: "https://10.0.0.7:3980", certificate: "").write(to: #require(bench.secondBucket))
+        #expect(try await bench.succeed(plan).contains("rack2 also serves the state store https://10.0.0.7:3980"))
     }
 
     @Test func whatAWorkerWritesIsBounded() async throws {
