@@ -338,6 +338,7 @@ let operatorTargets: [Target] = [
         resources: [
             "Enroll/join.sh", "Enroll/cloud-config.yaml", "Enroll/meta-data.yaml", "Serving/nginx.conf",
             "Serving/kopslite-store.service", "Serving/kopslite-gateway.service", "Serving/kopslite-gateway.socket",
+            "Serving/keep-units-off.sh",
         ].map { .embedInCode($0) }
     ),
     library(

@@ -95,6 +95,7 @@ extension Root {
         toolbox reader-key lab.example.com --role node
         toolbox start MACHINE --name demo.example.com
         toolbox stop MACHINE --name demo.example.com
+        toolbox store refresh
         toolbox store serve --directory /srv/store
         toolbox store grant alice --role operator --directory /srv/store --url https://store.example.com
         toolbox store revoke alice --directory /srv/store

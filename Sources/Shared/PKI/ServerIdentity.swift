@@ -12,6 +12,10 @@ package struct ServerIdentity: Codable, Sendable {
     package let certificate: String
     package let privateKey: String
 
+    package init(certificate: String, privateKey: String) {
+        (self.certificate, self.privateKey) = (certificate, privateKey)
+    }
+
     /// Makes one for an IPv4 address, given as its four bytes.
     package init(address: [UInt8]) throws {
         let key = P256.Signing.PrivateKey()

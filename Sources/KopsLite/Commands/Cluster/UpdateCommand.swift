@@ -73,6 +73,7 @@ struct UpdateClusterCommand: ContextCommand {
             context.console.note("warning: --kubeconfig has no effect without --admin, --user or --create-kube-config")
         }
         guard yes else { return try await preview(request(for: name, in: repository, context), context) }
+        try await ToolboxStore.Refresh.applyToOwnMachine(in: context)
         let request = try await context.planning(for: name, in: repository, isUrgent: urgency.urgent) { lease in
             let request = try await self.request(for: name, in: repository, context).with {
                 $0.keepsDefaults = !self.yes

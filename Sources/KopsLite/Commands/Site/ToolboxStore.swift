@@ -3,6 +3,7 @@ import ArgumentParser
 import ClusterAPI
 import ClusterState
 import Foundation
+import Site
 import StateStore
 import Toolbox
 
@@ -10,12 +11,48 @@ struct ToolboxStore: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "store",
         abstract: "Serve a directory of this machine as an https:// state store, behind a web server.",
-        subcommands: [ToolboxStoreSetup.self, Serve.self, Grant.self, Revoke.self]
+        subcommands: [ToolboxStoreSetup.self, Refresh.self, Serve.self, Grant.self, Revoke.self]
     )
 
     struct DirectoryOption: ParsableArguments {
         @Option(help: "The directory that holds the store's objects and tokens.")
         var directory: String
+    }
+
+    struct Refresh: ContextCommand {
+        static let configuration = CommandConfiguration(
+            abstract: "Give the server that kopslite has set up on this machine the configuration of this release.",
+            discussion: """
+                It keeps its address, its certificate and its tokens. An upgrade of the Debian package does this, and \
+                so does update on a machine that init has made.
+                """
+        )
+
+        func run(in context: CommandContext) async throws {
+            guard try await RootShell(in: context.world).run(["id", "-u"]) == "0" else {
+                throw CommandFailure("only root can configure the store's server", remedy: "run the command with sudo")
+            }
+            context.console.line(try await Self.apply(in: context) ?? "No changes need to be applied")
+        }
+
+        /// Does the same on a machine that `init` has made, and only warns if that fails.
+        static func applyToOwnMachine(in context: CommandContext) async throws {
+            guard context.ownCluster != nil else { return }
+            do {
+                if let line = try await apply(in: context) { context.console.note(line) }
+            } catch let error where !(error is CancellationError) {
+                context.console.note(
+                    "warning: the store's server is not up to date: \(CommandFailure.reason(of: error));"
+                        + " run kopslite toolbox store refresh"
+                )
+            }
+        }
+
+        private static func apply(in context: CommandContext) async throws -> String? {
+            try await StoreServer(in: context.world).refresh().map {
+                "The store's server at \($0.url) has been restarted with the configuration of this release."
+            }
+        }
     }
 
     struct Serve: ContextCommand {

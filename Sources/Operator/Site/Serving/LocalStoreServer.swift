@@ -9,8 +9,6 @@ import StateStore
 /// The server's key is a secret of the cluster, so that workers still trust a machine that was recovered.
 package struct LocalStoreServer {
     private static let secret = "store-server"
-    /// Only workers write through it.
-    private static let uploadLimit = 1 << 20
 
     private let cluster: ResolvedCluster
     private let repository: ClusterRepository
@@ -34,21 +32,31 @@ package struct LocalStoreServer {
     }
 
     /// Whether workers know this server, as after a recovery at the same address.
-    package func isKnownToWorkers() async throws -> Bool { try await kept() != nil }
+    package func isKnownToWorkers() async throws -> Bool { try await kept()?.address == address }
 
     /// Starts the server unless it answers, and says so; it publishes nothing.
+    ///
+    /// At another address than its former one, it keeps its port and gets a new certificate. The secret is written once
+    /// the server answers, and the record last, so no worker is told a certificate that a repeated run would replace.
     @discardableResult
     package func serve(port: Int? = nil, note: (String) -> Void) async throws -> ServerRecord {
-        let kept = try await kept()
+        if let unused = try await server.giveUpUnusedStore(for: cluster.name) {
+            note("The empty store at \(unused.url) gives way to that of \(cluster.name), and its tokens are revoked.")
+        }
+        let former = try await kept()
+        let kept = former?.address == address ? former : nil
+        var port = port ?? former?.port
+        if port == nil { port = try await server.installedSettings()?.port }
         let settings = try await server.settings(at: address, port: port, keeping: kept)
-        if try await ServerRecord(in: repository.store) == settings.record, await server.answers(settings.record) {
+        if try await ServerRecord(in: repository.store) == settings.record, try await server.isCurrent(),
+            await server.answers(settings.record)
+        {
             return settings.record
         }
         note(
             "This machine now serves its state store to the cluster's workers at \(settings.record.url), through nginx."
         )
-        try LocalStore.closeToOtherUsers()
-        try await server.run(settings, serving: LocalStore.directory, uploadLimit: Self.uploadLimit)
+        try await server.run(settings, for: .localStore)
         if kept == nil {
             let keyring = try await repository.currentKeyring(of: cluster.name)
             try await secrets.write(
@@ -66,7 +74,6 @@ package struct LocalStoreServer {
     private func kept() async throws -> StoreServer.Settings? {
         let key = try await repository.keyringPlace(of: cluster.name).existing().key(of: .admin)
         guard let found = try await secrets.read(Self.secret, of: .admin, with: key) else { return nil }
-        let settings = try JSONDecoder().decode(StoreServer.Settings.self, from: Data(found.bytes))
-        return settings.address == address ? settings : nil
+        return try JSONDecoder().decode(StoreServer.Settings.self, from: Data(found.bytes))
     }
 }

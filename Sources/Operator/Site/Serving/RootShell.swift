@@ -40,6 +40,16 @@ package struct RootShell: Sendable {
         try await shell.execute(["test", "-e", path], at: login, input: []).status == 0
     }
 
+    /// A text file exactly as it is; `nil` if it does not exist or is empty.
+    func text(of path: String) async throws -> String? {
+        guard try await has(path) else { return nil }
+        let end = try await shell.execute(["cat", path], at: login, input: [])
+        guard end.status == 0 else {
+            throw CommandFailure(reasons: ["\(path) cannot be read on \(name)"], details: end.errorLines)
+        }
+        return end.standardOutput.isEmpty ? nil : String(decoding: end.standardOutput, as: UTF8.self)
+    }
+
     /// Whether something answers it on a TCP port; every supported system has bash, but not curl.
     package func reaches(_ address: String, port: Int) async throws -> Bool {
         let connect = ["timeout", "5", "bash", "-c", #": < "/dev/tcp/$0/$1""#, address, "\(port)"]
