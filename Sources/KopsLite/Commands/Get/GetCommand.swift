@@ -3,6 +3,7 @@ import ArgumentParser
 import ClusterAPI
 import ClusterState
 import Core
+import StateStore
 
 struct GetCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
@@ -43,7 +44,10 @@ struct GetClusters: ContextCommand {
         let all = try await repository.names()
         if all.isEmpty, !shape.list {
             // A store from which the cluster has moved says where it is.
-            if let name = names.first, DNSName.isClusterName(name) { _ = try await repository.cluster(name) }
+            let files = try await repository.store.list(StoreKey(parts: [])).filter { $0.parts.count == 1 }
+            for name in files.map(\.description) where DNSName.isClusterName(name) && !name.hasSuffix(".json") {
+                do { _ = try await repository.cluster(name) } catch StoreError.corrupt {}
+            }
             throw repository.noClusters()
         }
         let chosen = nameOption.name ?? context.world.environment["KOPS_CLUSTER_NAME"] ?? ""

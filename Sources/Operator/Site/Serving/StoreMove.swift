@@ -88,17 +88,20 @@ package struct StoreMove {
 
     /// Takes the steps, and returns why some machines have not followed, by machine.
     package func apply(progress: (String) -> Void) async throws -> [String: String] {
-        if let abandoned {
+        if let abandoned, let other = abandoned.destination {
             try abandoned.reopen()
             progress("opened \(url) again")
+            progress(
+                "What was copied to \(other) stays there, and a later move replaces it; to remove it: kopslite delete cluster \(name) --state \(other)"
+            )
             return [:]
         }
         if let folder {
             if folder.destination == nil {
                 try await StoreMarker.ensure(in: target.authenticated.base, now: world.now)
-                // A store that takes no writes must show before the old one is closed.
+                // A store that takes no writes must show before the old one is closed. Until the copy is whole, the
+                // probe also tells a later move that what it finds there is no cluster.
                 try await target.authenticated.base.write([], to: probe(), when: .always)
-                try await target.authenticated.base.remove(probe(), when: .always)
                 try folder.close(for: url)
                 progress("closed \(source.store.url)")
             }
@@ -182,10 +185,13 @@ package struct StoreMove {
             throw CommandFailure("only a cluster on bare metal can move", remedy: "recover others into the new store")
         }
         try await source.currentKeyring(of: name, isPreview: true)
-        guard try await target.authenticated.base.contents(of: layout).allSatisfy({ try $0 == probe() }) else {
+        let present = try await target.authenticated.base.contents(of: layout)
+        let isCluster = try await isCopied()
+        guard try !isCluster && (present.isEmpty || present.contains(probe())) else {
             throw CommandFailure(
-                "\(url) has a cluster \(name) already",
-                remedy: "delete that one, or choose another store"
+                "\(url) has a cluster \(name) already"
+                    + (isCluster ? "" : ", but without its spec, as after a move that was given up"),
+                remedy: "choose another store, or empty that one: kopslite delete cluster \(name) --state \(url)"
             )
         }
         if url.hasPrefix("file:"), try await ServerRecord(in: source.store) != nil {
@@ -245,13 +251,14 @@ package struct StoreMove {
                 copied[key] = object.version
                 isSettled = false
             }
-            for key in try await Set(store.list(layout.root())).subtracting(keys) {
+            for key in try await Set(store.list(layout.root())).subtracting(keys + [probe()]) {
                 try await store.remove(key, when: .always)
             }
         }
         guard let spec = try await remains.read(last) else {
             throw CommandFailure("\(remains.url) has lost \(last)", remedy: "recover the cluster into \(url) instead")
         }
+        try await store.remove(probe(), when: .always)
         try await folder.reach(.committing)
         try await store.write(spec.bytes, to: last, when: .absent)
         return copied.count + 1

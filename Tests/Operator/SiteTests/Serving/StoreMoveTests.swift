@@ -110,6 +110,20 @@ import Testing
         await bench.refuse(move, "--yes", saying: "old objects are outdated")
     }
 
+    @Test func whatAMoveThatWasGivenUpHasCopiedDoesNotStopTheNext() async throws {
+        await bench.store.failAfter(writes: 5)
+        #expect(await bench.run(move, "--yes").exited(1).output.contains("closed"))
+        await bench.refuse("get clusters", saying: "has moved to file:///target")
+        try await bench.succeed("toolbox move-store demo.example.com --to \(source.url) --yes")
+        await bench.store.failAfter(writes: .max)
+        let outdated = try StoreKey("demo.example.com/outdated")
+        try await bench.store.write([1], to: outdated, when: .always)
+        try await bench.succeed("\(move) --yes")
+        for key in try [outdated, StoreKey("demo.example.com/move-probe")] {
+            #expect(try await bench.store.read(key) == nil)
+        }
+    }
+
     @Test func aPlanOrAnOccupiedTargetChangesNothing() async throws {
         try await bench.succeed(move)
         #expect(await bench.store.keys.isEmpty)
