@@ -13,6 +13,8 @@ package struct SiteRecovery {
         package let cluster: String
         let node: String
         let address: String
+        /// The store that the workers follow, if that is not this machine's.
+        let otherStore: String?
     }
 
     private static let pendingName = "kopslite-recovery.json"
@@ -77,7 +79,18 @@ package struct SiteRecovery {
         if chosen == nil, try await host.machine.has(former.host.login.address) { chosen = former.host.login.address }
         let address = try await host.machine.address(chosen: chosen).address
         let node = options.machine ?? former.host.name
-        for line in plan.summary(in: LocalStore.url, now: world.now) { host.line(line) }
+        let other = try await OtherStore(
+            of: cluster,
+            saved: plan.formerStore,
+            recoveredAt: address,
+            world,
+            note: host.note
+        )
+        try await other?.refuse(unless: acceptsDifferences, replacing: former.host)
+        if cluster.hosts.contains(where: { $0.role == .node }) {
+            try await StoreServer(in: world).refuseStoreInUse(by: name)
+        }
+        for line in plan.summary(in: LocalStore.url, now: world.now, hasDrillOption: false) { host.line(line) }
         try plan.refuseDifferences(unless: acceptsDifferences)
         try await FormerControlPlane.makeWay(for: node, at: address, of: name, in: plan.rehearsal)
         try await host.enrollment(of: node, at: address, into: name, in: plan.rehearsal).requirePlace()
@@ -87,7 +100,7 @@ package struct SiteRecovery {
         let repository = try host.repository(nil)
         try host.createStore(of: repository)
         try repository.keyringPlace(of: name).own?.adopt(keyring)
-        let pending = Pending(cluster: name, node: node, address: address)
+        let pending = Pending(cluster: name, node: node, address: address, otherStore: other?.url)
         try await repository.store.write(encodeForStore(pending), to: StoreKey(Self.pendingName), when: .always)
         try await recovery(of: name, in: repository).apply(plan, progress: host.line)
         if keyring.isRecovering {
@@ -124,7 +137,10 @@ package struct SiteRecovery {
     package func end() async throws -> Bool {
         guard let pending = try await interrupted() else { return true }
         let repository = try host.repository(nil)
-        let areComing = try await recallWorkers(of: pending.cluster, in: repository)
+        let areComing = try await recallWorkers(after: pending, in: repository)
+        host.line(
+            "A worker that has joined since the backup is not in the cluster. Run nodeup reset on it, and then enroll it again."
+        )
         try await repository.store.remove(StoreKey(Self.pendingName), when: .always)
         return areComing
     }
@@ -168,22 +184,30 @@ package struct SiteRecovery {
         return recovery
     }
 
-    private func recallWorkers(of name: String, in repository: ClusterRepository) async throws -> Bool {
+    private func recallWorkers(after pending: Pending, in repository: ClusterRepository) async throws -> Bool {
+        let name = pending.cluster
         let workers = try await repository.hosts(of: name).filter { $0.role == .node }
         guard !workers.isEmpty else { return true }
         let names = workers.map(\.name).joined(separator: ", ")
         let server = LocalStoreServer(of: try await repository.resolved(name), in: repository, world)
-        if let server, try await server.isKnownToWorkers() {
+        if pending.otherStore == nil, let server, try await server.isKnownToWorkers() {
             try await server.serve(note: host.note)
             host.line("These workers return by themselves within two minutes: \(names)")
+            host.line(
+                "If the store has moved since the backup, they do not: run nodeup reset on each, and enroll it again."
+            )
             return true
         }
         host.line(
-            "These workers know another store. On each, run nodeup reset, and then enroll it here again:"
+            "These workers know \(pending.otherStore.map { "the store \($0)" } ?? "another store"). On each, run nodeup reset, and then enroll it here again:"
         )
         for worker in workers {
+            let login =
+                (worker.login.user.map { " --ssh-user \($0)" } ?? "")
+                + (worker.login.port.map { " --ssh-port \($0)" } ?? "")
             host.line(
                 " * kopslite toolbox enroll \(name) --instance-group \(worker.group) --host \(worker.login.address)"
+                    + login
             )
         }
         return false

@@ -18,6 +18,8 @@ package struct ClusterRecovery {
         package let generation: Int
         /// When the specs and keys were saved.
         package let saved: Date
+        /// The URL of the store that the cluster had then, without options.
+        package let formerStore: String
         /// What is left of the cluster, whose etcd keeps its data; `nil` if it is built anew.
         package let survivors: String?
         /// The backup that is imported; `nil` if control planes run.
@@ -134,6 +136,7 @@ package struct ClusterRecovery {
             rehearsal: rehearsal.repository,
             generation: state.generation,
             saved: Date(timeIntervalSince1970: Double(state.time)),
+            formerStore: state.store,
             survivors: survivors?.text,
             restores: survivors == nil && !isEnrolled,
             secondStores: secondStores,

@@ -13,7 +13,8 @@ extension ClusterRecovery.Plan {
         )
     }
 
-    package func summary(in store: String, now: Date) -> [String] {
+    /// The plan in sentences; `hasDrillOption` says whether the command takes `--without-backup-store`.
+    package func summary(in store: String, now: Date, hasDrillOption: Bool = true) -> [String] {
         let age = Age.ago(now.timeIntervalSince(saved))
         var lines = [
             "\(store.prefix { $0 != "?" }) gets generation \(generation) with its specs and keys, saved \(age)."
@@ -39,7 +40,8 @@ extension ClusterRecovery.Plan {
         }
         for url in secondStores where survivors == nil {
             lines.append(
-                "Backups will be copied to \(url). If the original still does that, add --without-backup-store."
+                "Backups will be copied to \(url)."
+                    + (hasDrillOption ? " If the original still does that, add --without-backup-store." : "")
             )
         }
         return lines + differences
