@@ -46,6 +46,9 @@ package struct SiteSetup {
                 apiPort: declaration.cluster?.spec.apiPort ?? ClusterSpec.standardAPIPort
             )
             if options.hasAddons { try await refuseWebServer() }
+            do { try await StoreServer(in: world).refuseStoreInUse(by: name) } catch let failure as CommandFailure {
+                host.note("warning: \(failure.reasons.joined(separator: "; "))")
+            }
             let rehearsal = try await Rehearsal(beside: repository).repository()
             _ = try await declaration.create(in: rehearsal.store, now: world.now)
             try await refuseOverlap(of: rehearsal.resolved(name))
