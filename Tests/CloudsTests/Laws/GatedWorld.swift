@@ -238,6 +238,10 @@ private struct GatedKube: KubernetesAPI {
     func log(ofPod path: String) async throws -> String { try await text(at: path + "/log") }
     func exec(_ command: [String], inPod path: String) async throws -> String { try await text(at: path + "/exec") }
 
+    func delete(_ path: String, ifStill object: JSONValue) async throws {
+        try await pass("DELETE", path) { try await base.delete(path, ifStill: object) }
+    }
+
     func reachesKubelet(of node: String, within limit: Duration) async throws -> Bool {
         try await pass("GET", "/api/v1/nodes/\(node)/proxy") { try await base.reachesKubelet(of: node, within: limit) }
     }

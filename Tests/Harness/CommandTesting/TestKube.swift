@@ -169,6 +169,20 @@ final class TestKube: KubernetesAPI {
         }
     }
 
+    /// An object with finalizers stays until a test takes it away.
+    func delete(_ path: String, ifStill object: JSONValue) async throws {
+        let request = Request(method: "DELETE", path: path)
+        try await change(request) { resource, objects in
+            guard resource.name != nil, let index = objects.firstIndex(where: resource.selects)
+            else { throw request.refusal(404, "NotFound", "not found") }
+            let version = "metadata.resourceVersion"
+            guard object.member(at: version) == objects[index].member(at: version)
+            else { throw request.refusal(409, "Conflict", "the object has been modified") }
+            let isHeld = objects[index].member(at: "metadata.finalizers")?.array?.isEmpty == false
+            if isHeld { objects[index].terminate() } else { objects.remove(at: index) }
+        }
+    }
+
     func text(at path: String) async throws -> String {
         try await answer(Request(method: "GET", path: path)) {
             guard let text = hooks.text else { throw CommandFailure("this client cannot read files") }
@@ -255,7 +269,8 @@ private struct Resource {
             + " secrets serviceaccounts services",
         "admissionregistration.k8s.io":
             "mutatingwebhookconfigurations validatingadmissionpolicybindings validatingwebhookconfigurations",
-        "apiregistration.k8s.io": "apiservices", "apps": "daemonsets deployments statefulsets",
+        "apiregistration.k8s.io": "apiservices", "apps": "daemonsets deployments replicasets statefulsets",
+        "batch": "cronjobs jobs",
         "coordination.k8s.io": "leases", "discovery.k8s.io": "endpointslices",
         "networking.k8s.io": "ingresses networkpolicies", "policy": "poddisruptionbudgets",
         "storage.k8s.io": "storageclasses volumeattachments",

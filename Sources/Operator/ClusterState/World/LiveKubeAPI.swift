@@ -21,6 +21,10 @@ package struct LiveKubeAPI: KubernetesAPI {
     package func get(_ path: String) async throws -> JSONValue { try await get(path, fields: .all) }
     package func delete(_ path: String) async throws { _ = try await first { try await $0.delete(path) } }
 
+    package func delete(_ path: String, ifStill object: JSONValue) async throws {
+        try await first { try await $0.delete(object, at: path) }
+    }
+
     fileprivate func get(_ path: String, fields: FieldMask) async throws -> JSONValue {
         try await first { client in
             try await TimeLimit.within(readLimit) { try await client.get(path, fields: fields) }

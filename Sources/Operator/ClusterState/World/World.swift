@@ -74,6 +74,8 @@ package protocol KubernetesAPI: Sendable {
     func get(_ path: String) async throws -> JSONValue
     /// Deletes an object; a missing one is not an error.
     func delete(_ path: String) async throws
+    /// Deletes an object only if it has not changed since it was read; a missing one is an error.
+    func delete(_ path: String, ifStill object: JSONValue) async throws
     /// Changes fields of an existing object (JSON merge patch, RFC 7386).
     func merge(_ patch: JSONValue, into path: String) async throws
     /// Posts an object to a collection, or to a subresource such as a pod's `eviction`.
