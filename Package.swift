@@ -303,6 +303,7 @@ let operatorTargets: [Target] = [
         ],
         resources: [
             "UserData/user-data.sh", "UserData/install-nodeup.sh", "UserData/launch.sh", "UserData/read-nodeup.py",
+            "Claims/claim.sh",
         ].map { .embedInCode($0) }
     ),
     library(

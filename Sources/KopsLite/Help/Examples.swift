@@ -85,6 +85,7 @@ extension Root {
         toolbox enroll lab.example.com --instance-group nodes --host 192.168.1.12
         toolbox template --template cluster.tmpl.yaml --values values.yaml
         toolbox boot-config lab.example.com --group nodes --machine nodes-1 --address 192.168.1.12
+        toolbox move-claim data --namespace shop --to rack1 --name lab.example.com
         toolbox can-reach shop/web shop/database --port 5432 --name demo.example.com
         toolbox console MACHINE --name demo.example.com
         toolbox exec MACHINE --name demo.example.com -- nodeup status

@@ -311,6 +311,9 @@ struct OptionSamples: Sendable, CustomStringConvertible {
           --machine=bogus --address=bogus !
         toolbox monitoring
           --format=dashboard --runbook-url=https://a.example.com/guide
+        toolbox move-claim data --to nodes-1
+          --namespace --to --yes > ClaimMoveTests
+          --api-server --use-kubeconfig as validate cluster
         toolbox move-keyring
           --to=shared
           --yes > Tests/docs/team

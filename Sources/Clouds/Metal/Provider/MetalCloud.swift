@@ -99,7 +99,7 @@ package struct MetalCloud: MachineControl, ForegroundExecution {
         in machine: String,
         of clusterName: String
     ) async throws -> [String]? {
-        try await (shell as? DirectShell)?.commandLine(arguments, at: login(of: machine, in: clusterName))
+        try await (shell as? any ForegroundShell)?.commandLine(arguments, at: login(of: machine, in: clusterName))
     }
 
     private func login(of machine: String, in clusterName: String) async throws -> SSHLogin {

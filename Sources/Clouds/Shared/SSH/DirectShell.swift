@@ -7,7 +7,7 @@ import Subprocess
 import SystemPackage
 
 /// Runs programs without ssh where root asks for this very machine, which may have no ssh server.
-package struct DirectShell: RemoteShell {
+package struct DirectShell: ForegroundShell {
     /// This machine, whoever runs the program and whatever its addresses are.
     package static let thisMachine = SSHLogin(address: "localhost")
 

@@ -10,6 +10,12 @@ package protocol RemoteShell: Sendable {
     func execute(_ arguments: [String], at login: SSHLogin, input: [UInt8]) async throws -> Execution
 }
 
+/// A shell that works through a program on this computer, whose input and output the caller can then connect.
+package protocol ForegroundShell: RemoteShell {
+    /// The program and its arguments that run a command as root on a machine; `nil` if there is no such program.
+    func commandLine(_ arguments: [String], at login: SSHLogin) async throws -> [String]?
+}
+
 /// The operator's own ssh(1), so that their keys, agent, jump hosts and known hosts apply.
 package struct OpenSSH: RemoteShell {
     private let configuration: String?

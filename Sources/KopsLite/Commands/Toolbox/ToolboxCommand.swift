@@ -12,7 +12,7 @@ struct ToolboxCommand: ParsableCommand {
         subcommands: [
             ToolboxStop.self, ToolboxStart.self, ToolboxExec.self, ToolboxConsole.self, ToolboxPolicy.self,
             ToolboxReaderKey.self, ToolboxMachineKey.self, ToolboxBootConfig.self, ToolboxMoveKeyring.self,
-            ToolboxMoveStore.self, ToolboxCanReach.self,
+            ToolboxMoveStore.self, ToolboxMoveClaim.self, ToolboxCanReach.self,
             ToolboxEnroll.self, ToolboxDump.self, ToolboxStore.self, ToolboxMonitoring.self, ToolboxTemplate.self,
         ]
     )
