@@ -2,20 +2,35 @@
 import ClusterState
 import Core
 import KubeAPI
+import Machines
 import NodeAPI
 
 /// Finds claims whose volume was a directory on a machine that is gone, or that no longer has it.
 ///
 /// A backup of etcd brings back the claim, but not the data, and its pods then never start.
 struct LostVolumes {
+    let cluster: String
     let api: any KubernetesAPI
     let nodes: [JSONValue]
     let pods: [JSONValue]
 
     func warnings() async throws -> [ValidationReport.Problem] {
-        let volumes = try await api.items(at: "/api/v1/persistentvolumes").filter {
-            $0["status"]?["phase"] == "Bound" && Self.path(of: $0) != nil
-        }
+        let all = try await api.items(at: "/api/v1/persistentvolumes")
+        return try await all.compactMap(unfinishedMove)
+            + losses(among: all.filter { $0["status"]?["phase"] == "Bound" && Self.path(of: $0) != nil })
+    }
+
+    private func unfinishedMove(of volume: JSONValue) -> ValidationReport.Problem? {
+        let name = ["namespace", "name"].map { volume.member(at: "spec.claimRef.\($0)")?.string ?? "" }
+        guard PinnedVolume(volume)?.isClosed == true,
+            let claim = ClaimName(qualified: name.joined(separator: "/"), of: cluster)
+        else { return nil }
+        let message =
+            "it is being moved, so no pod can start on it; if that was interrupted, repeat \(claim.moveCommand())"
+        return .init(kind: "PersistentVolumeClaim", name: "\(claim)", message: message)
+    }
+
+    private func losses(among volumes: [JSONValue]) async throws -> [ValidationReport.Problem] {
         guard !volumes.isEmpty else { return [] }
         let hostnames = Set(nodes.map { $0["metadata"]?["labels"]?["kubernetes.io/hostname"]?.string ?? $0.objectName })
         let complaints = try await failedMounts()

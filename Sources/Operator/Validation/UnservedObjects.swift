@@ -26,7 +26,7 @@ struct UnservedObjects {
         var warnings = try await UncheckedParts.warnings("the Services", of: cluster.name, loadBalancers)
         warnings += try await UncheckedParts.warnings("the PersistentVolumeClaims", of: cluster.name, claims)
         guard let nodes else { return warnings }
-        let volumes = LostVolumes(api: api, nodes: nodes, pods: pods ?? [])
+        let volumes = LostVolumes(cluster: cluster.name, api: api, nodes: nodes, pods: pods ?? [])
         return try await warnings + UncheckedParts.warnings("the PersistentVolumes", of: cluster.name, volumes.warnings)
     }
 

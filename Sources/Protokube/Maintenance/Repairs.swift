@@ -119,7 +119,7 @@ struct Repairs {
                 code: "repair-local-volume",
                 "\(machine.name) is dead, but is not replaced, because it has the volume \(volume)",
                 hint:
-                    "mend the machine, or run kubectl annotate persistentvolume \(volume.name) \(LocalVolume.discardAnnotation)=true"
+                    "mend the machine, whose claims toolbox move-claim can then move, or run kubectl annotate persistentvolume \(volume.name) \(LocalVolume.discardAnnotation)=true"
             )
         }
         guard pass.rules.contains(.specFault), let code = try await specFault(of: machine) else { return nil }

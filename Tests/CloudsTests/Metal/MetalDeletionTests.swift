@@ -21,6 +21,7 @@ import Testing
         for option in ["", "--yes"] {
             let result = await bench.run("\(Self.delete) rack2 \(option)")
             #expect(result.code == 0 && result.notes.contains("stays in /opt/claims/orders"), "\(result.text)")
+            #expect(result.notes.contains("kopslite toolbox move-claim data --namespace shop"), "\(result.text)")
         }
         #expect(try await bench.hostNames == [])
     }

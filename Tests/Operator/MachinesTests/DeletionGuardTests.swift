@@ -103,6 +103,8 @@ import Testing
         #expect(result.code == 1 && result.notes.contains(refusal) && !isDeleted, "\(result.text)")
         #expect(await world.fleet.nodes.values.allSatisfy { !$0.isCordoned }, "\(result.text)")
         guard situation != .budget else { return }
+        let move = "kopslite toolbox move-claim data --namespace shop --to MACHINE --name \(Fleet.cluster)"
+        #expect(result.notes.contains(move) == refusal.contains("would be lost"), "\(result.text)")
         #expect(await world.bench.store.objects == before, "the refusal comes after a write")
         #expect(await world.fleet.log == [])
         let safe = try #require(result.notes.firstRange(of: "kopslite "))

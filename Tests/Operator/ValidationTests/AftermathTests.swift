@@ -119,9 +119,13 @@ struct AftermathTests {
         ]
         var pod = Self.pod()
         if isWaiting { pod["status"] = ["phase": "Pending"] }
-        let warnings = try await LostVolumes(api: kube, nodes: [Self.node], pods: [pod]).warnings()
+        let warnings = try await LostVolumes(cluster: "a.b", api: kube, nodes: [Self.node], pods: [pod]).warnings()
         #expect(
             warnings.map { $0.message.contains("kubectl delete pvc data --namespace shop") } == (isNamed ? [true] : [])
         )
+        let closed: JSONValue = ["name": "pvc-1", "annotations": ["kopslite.io/move": "1"]]
+        kube["persistentvolumes"] = [["metadata": closed, "spec": spec, "status": ["phase": "Available"]]]
+        let moving = try await LostVolumes(cluster: "a.b", api: kube, nodes: [Self.node], pods: [pod]).warnings()
+        #expect(moving.map { $0.message.contains("move-claim data --namespace shop") } == [true])
     }
 }

@@ -48,7 +48,8 @@ package struct DeletionGuard: Sendable {
         do {
             return try await last
                 + volumes().map { volume in
-                    isKept(volume) ? "\(refused)the local volume \(volume) would be lost" : fate(of: volume)
+                    let fate = isKept(volume) ? "\(refused)the local volume \(volume) would be lost" : fate(of: volume)
+                    return fate + (move(of: volume).map { "; \($0)" } ?? "")
                 }
         } catch let error where !(error is CancellationError) {
             return last + (refusal(after: error)?.reasons ?? []).map { refused + $0 }
@@ -70,12 +71,14 @@ package struct DeletionGuard: Sendable {
             return []
         }
         let kept = found.filter(isKept)
-        guard !kept.isEmpty else { return found.map(fate) }
+        guard !kept.isEmpty else {
+            return found.map { fate(of: $0) + (move(of: $0).map { "; while it is enrolled, \($0)" } ?? "") }
+        }
         let names = kept.map(\.name).joined(separator: " ")
         throw CommandFailure(
             reasons: kept.map { "the local volume \($0) would be lost" },
-            details: [
-                "save the data and delete the claims with their volumes; then: \(command)",
+            details: kept.compactMap(move) + [
+                "once the claims have moved, or you have saved their data and deleted them with their volumes: \(command)",
                 "or give the data up: kubectl annotate persistentvolume \(names) \(LocalVolume.discardAnnotation)=true",
                 "for scratch space, the same annotation on a StorageClass gives up all of its volumes",
             ]
@@ -164,6 +167,14 @@ package struct DeletionGuard: Sendable {
     }
 
     private func isKept(_ volume: LocalVolume) -> Bool { cluster.launching.providesDisks && !volume.isDiscarded }
+
+    /// `nil` if its data is given up, or only a driver can reach it.
+    private func move(of volume: LocalVolume) -> String? {
+        guard volume.directory != nil, !volume.isDiscarded || !cluster.launching.providesDisks,
+            let claim = ClaimName(qualified: volume.claim, of: cluster.name)
+        else { return nil }
+        return "move the claim to another machine: \(claim.moveCommand())"
+    }
 
     private func fate(of volume: LocalVolume) -> String {
         guard !cluster.launching.providesDisks else { return "the local volume \(volume) is lost with its machine" }
