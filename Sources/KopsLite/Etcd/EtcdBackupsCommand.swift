@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
+import ClusterAPI
 import ClusterState
+import Core
 import Etcd
 import EtcdRecords
+import KubeAPI
 import NodeAPI
 import StateStore
 
@@ -11,6 +14,7 @@ struct EtcdBackupsCommand: ContextCommand {
         commandName: "backups",
         abstract: "List backups, newest first, and whether a test restore has succeeded.",
         discussion: "With a backupStore, the column COPIED says which backups have reached it."
+            + " No backup has the data of claims, which the last line counts."
     )
 
     @OptionGroup var options: EtcdOptions
@@ -28,6 +32,27 @@ struct EtcdBackupsCommand: ContextCommand {
         }
         if !rows.isEmpty { context.console.output(Table(columns, rows: rows, isSorted: false).text + "\n") }
         context.console.line(BackupSummary(of: order).text(now: context.world.now))
+        if options.etcdCluster == "main" { try await countClaims(of: place.clusterName, context) }
+    }
+
+    /// It comes last, since backups are needed most while the API is down.
+    private func countClaims(of name: String, _ context: CommandContext) async throws {
+        do {
+            let repository = try options.target.state.repository(in: context)
+            // etcd may run without Kubernetes.
+            guard try await repository.store.read(ClusterLayout(clusterName: name).cluster()) != nil else { return }
+            let cluster = try await ClusterResolver(in: repository).resolvedToInspect(name)
+            let claims = try await context.world.kubeAPI(of: cluster, in: repository)
+                .items(at: "/api/v1/persistentvolumeclaims", keeping: ["spec": ["volumeName": .all]])
+            let count = claims.count { $0.member(at: "spec.volumeName")?.string != nil }
+            guard count > 0 else { return }
+            context.console.line(
+                "The data of \(Count.of(count, "claim")) is in no backup, since those hold only Kubernetes' objects."
+            )
+        } catch let error where !(error is CancellationError) {
+            let reason = CommandFailure.reason(of: error)
+            context.console.note("warning: no backup has the data of claims, and they cannot be counted: \(reason)")
+        }
     }
 
     /// One word for each backup; `nil` if the cluster has no second store.
