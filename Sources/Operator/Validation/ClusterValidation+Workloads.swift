@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import ClusterState
+import Core
 import Eviction
 import KubeAPI
 import Machines
@@ -42,6 +43,9 @@ extension ClusterValidation {
         guard let workloads = observation.workloads, let deployment = workloads.objects[workloads.dns],
             let nodes = observation.nodes
         else { return nil }
+        // The protokube of 0.5.0 keeps no replica on a control plane that runs pods, and its Deployment lacks this.
+        let attraction = deployment.member(at: "spec.template.spec.affinity.podAffinity")
+        guard attraction != nil || !cluster.cluster.spec.schedulesOnControlPlanes else { return nil }
         let placement = DNSPlacement(deployment: deployment, pods: workloads.pods, nodes: nodes)
         guard placement.record != nil, let pod = placement.misplaced else { return nil }
         return ("pod \"\(pod.objectName)\" on \(pod.podNode ?? "")", placement.isGivenUp)

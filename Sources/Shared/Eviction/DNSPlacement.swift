@@ -84,7 +84,10 @@ package struct DNSPlacement {
     package var misplaced: JSONValue? {
         let taken: [String] = pods.compactMap(\.podNode)
         let crowded = pods.first { pod in taken.filter { $0 == pod.podNode }.count > 1 }
-        if !hosts.isSubset(of: controlPlanes), let pod = pods.first(where: { faulty.contains($0.podNode ?? "") }) {
+        // Without a vacant host, its successor would be put on the faulty node again.
+        if !hosts.subtracting(taken).isSubset(of: controlPlanes),
+            let pod = pods.first(where: { faulty.contains($0.podNode ?? "") })
+        {
             return pod
         }
         if !keepers.isEmpty, keepers.isDisjoint(with: taken) { return crowded ?? pods.first }
