@@ -49,7 +49,7 @@ struct ControlPlaneSchedulingTests {
         #expect(try config(of: .node, in: closed) == config(of: .node, in: open))
     }
 
-    @Test(arguments: [("", "40s"), (", kubeControllerManager: {nodeMonitorGracePeriod: 55s}", "55s")])
+    @Test(arguments: [("", "30s"), (", kubeControllerManager: {nodeMonitorGracePeriod: 55s}", "55s")])
     func aSiteNoticesADeadNodeWithinAMinute(stated: String, period: String) throws {
         let fields = "allowSchedulingOnControlPlanes: true, nodeLoadBalancer: {enabled: true}\(stated)"
         let cluster = try SampleSpecs.resolved(fields, in: "metal")

@@ -20,9 +20,12 @@ notices:
   - certificatesResolvers[._].+[._]acme
   # The chart refuses a DaemonSet with any such argument.
   - ^values\.additionalArguments=.*\.acme\.
-  - ^values\.updateStrategy\.type=Recreate
+  - ^values\.updateStrategy\.(type=Recreate|rollingUpdate\.)
+  # The addresses of the other nodes would be closed.
+  - ^values\.(nodeSelector|affinity\.nodeAffinity)\.
   - ^values\.service\.spec\.type=(ClusterIP|NodePort)
   - '^patches\.[\s\S]*kind"?(=|: *)"?Deployment'
+  ownResources: ['^values\.resources\.']
 let:
   isOnEveryNode: {$if: cluster.hasNodeBalancer && !notices.ownLayout, $then: true}
   sharesPort: {$if: cluster.hasNodeBalancer && cluster.apiPort == 443, $then: true}
@@ -50,6 +53,8 @@ values:
     service: {spec: {externalTrafficPolicy: Local}}
     tolerations: [{operator: Exists}]
     priorityClassName: system-cluster-critical
+    # Without a request, it gets no processor while a drain or a restart keeps its node busy.
+    resources: {$if: "!notices.ownResources", requests: {cpu: 100m, memory: 64Mi}}
     # After a restart of kubelet, a pod is not ready for up to one period.
     readinessProbe: {initialDelaySeconds: 5, periodSeconds: 1, failureThreshold: 10}
     # Each pod stays until its successor is ready, and the successor on a dead node would use up a smaller surge.

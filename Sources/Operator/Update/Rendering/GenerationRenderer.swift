@@ -113,7 +113,7 @@ struct GenerationRenderer {
             // Services use a dead node's pods for this long and five seconds more. From 1.32 on, the default is 50 s.
             let (controllers, grace) = ("kube-controller-manager", "node-monitor-grace-period")
             if spec.hasNodeBalancer, spec.schedulesOnControlPlanes, config.flags[controllers]?[grace] == nil {
-                config.flags[controllers, default: [:]][grace] = "40s"
+                config.flags[controllers, default: [:]][grace] = "30s"
             }
             config.keysetRevisions = keys.keysetRevisions
             config.readerKeys = keys.readerKeys
