@@ -126,11 +126,11 @@ private struct NodeReading {
         case .sequence(let sequence): return .array(try sequence.map { try value($0) })
         case .mapping(let mapping):
             var members: [String: JSONValue] = [:]
-            for (key, member) in mapping where key.tag == Tag(.merge) {
+            for (key, member) in mapping where key.tag.kind == .merge {
                 members.merge(try merged(member, line: line)) { first, _ in first }
             }
             var own: Set<String> = []
-            for (key, member) in mapping where key.tag != Tag(.merge) {
+            for (key, member) in mapping where key.tag.kind != .merge {
                 guard let name = try name(key) else {
                     throw Refusal(line: key.mark?.line ?? line, reason: "a key must be text, not a list or a map")
                 }
@@ -179,10 +179,10 @@ private struct NodeReading {
 
     /// What kubectl reads in another way than kops.
     private static func manifestValue(_ scalar: Node.Scalar, tag: Tag) throws -> JSONValue? {
-        if tag == Tag(.bool), ["y", "Y", "n", "N"].contains(scalar.string) {
+        if tag.kind == .bool, ["y", "Y", "n", "N"].contains(scalar.string) {
             return .bool(scalar.string.lowercased() == "y")
         }
-        guard tag == Tag(.binary) else { return number(scalar, tag: tag) }
+        guard tag.kind == .binary else { return number(scalar, tag: tag) }
         guard let bytes = Data(base64Encoded: scalar.string.filter { !$0.isWhitespace }) else {
             throw Refusal(line: scalar.mark?.line ?? 1, reason: "the value of !!binary is not base64")
         }
@@ -192,8 +192,8 @@ private struct NodeReading {
     /// A number of YAML 1.1 in any notation but base 60, which Kubernetes takes for text.
     private static func number(_ scalar: Node.Scalar, tag: Tag) -> JSONValue? {
         if scalar.string.contains(":") { return .none }
-        if tag == Tag(.int), let number = Int.construct(from: scalar) { return .int(number) }
-        if tag == Tag(.float), let number = Double(scalar.string.replacing("_", with: "")), number.isFinite {
+        if tag.kind == .int, let number = Int.construct(from: scalar) { return .int(number) }
+        if tag.kind == .float, let number = Double(scalar.string.replacing("_", with: "")), number.isFinite {
             return .double(number)
         }
         return .none
@@ -202,12 +202,17 @@ private struct NodeReading {
     /// Only numbers written as in JSON count as such; `1.20`, `010` and `20:00` are meant as text.
     private static func value(_ scalar: Node.Scalar, tag: Tag) -> JSONValue {
         let text = scalar.string
-        switch tag {
-        case Tag(.null): return .null
-        case Tag(.bool): return Bool.construct(from: scalar).map(JSONValue.bool) ?? .string(text)
-        case Tag(.int): return Int(text).flatMap { "\($0)" == text ? .int($0) : nil } ?? .string(text)
-        case Tag(.float): return Double(text).flatMap { "\($0)" == text ? .double($0) : nil } ?? .string(text)
+        switch tag.kind {
+        case .null: return .null
+        case .bool: return Bool.construct(from: scalar).map(JSONValue.bool) ?? .string(text)
+        case .int: return Int(text).flatMap { "\($0)" == text ? .int($0) : nil } ?? .string(text)
+        case .float: return Double(text).flatMap { "\($0)" == text ? .double($0) : nil } ?? .string(text)
         default: return .string(text)
         }
     }
+}
+
+extension Tag {
+    /// Comparing tags themselves would build Yams' tables of constructors for each one.
+    fileprivate var kind: Name { Name(rawValue: rawValue) }
 }
