@@ -157,6 +157,7 @@ package struct ClaimMove {
             throw Self.failure(error, then: [next])
         }
         progress("\(claim) is now on \(target.name); its pods can be started again.")
+        progress("Older backups of etcd have it on \(source.name), so run kopslite etcd backup \(claim.cluster).")
     }
 
     private func cleanSource(progress: (String) -> Void, warn: (String) -> Void) async throws {
