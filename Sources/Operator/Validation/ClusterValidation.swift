@@ -2,6 +2,7 @@
 import Clouds
 import ClusterAPI
 import ClusterState
+import Core
 import Etcd
 import EtcdRecords
 import Foundation
@@ -212,7 +213,7 @@ struct ClusterValidation {
         return nodes.filter { !$0.row.isReady && !explained.contains($0.row.name) }.map { node in
             let advice = PodNetworkAdvice(of: cluster).podNetworkAdvice(for: node.reason)
             let reason = (advice ?? node.reason).map { ": \($0)" } ?? ""
-            let remedy = advice == nil ? inspection(of: node.row.name) : ""
+            let remedy = advice == nil ? readdressing(of: node.row.name) + inspection(of: node.row.name) : ""
             return .init(
                 kind: "Node",
                 name: node.row.name,
@@ -225,6 +226,14 @@ struct ClusterValidation {
     /// How an operator runs a command on a machine.
     func running(_ command: String, on machine: String) -> String { cluster.advice.running(command, on: machine) }
 
+    /// An enrolled worker that a new address has cut off from the store cannot report that.
+    private func readdressing(of machine: String) -> String {
+        guard let host = cluster.hosts.first(where: { $0.name == machine && $0.role != .controlPlane }),
+            observation.nodes?.first(where: { $0.objectName == machine })?.readyCondition?["status"] == "Unknown"
+        else { return "" }
+        return "; if it or the control plane has a new address, \(cluster.advice(forNewAddressOf: host))"
+    }
+
     /// What to do about a Node that is not ready; a machine that finds the cause reports it within two minutes.
     private func inspection(of machine: String) -> String {
         let log = "; for kubelet's log, run journalctl -u kubelet on it"
@@ -234,10 +243,8 @@ struct ClusterValidation {
             let since = observation.nodes?.first(where: { $0.objectName == machine })?.readinessChanged,
             observation.taken.timeIntervalSince(since) > 120
         else { return log }
-        let moved = cluster.hosts.first { $0.name == machine }
-            .map { "; if it has a new address, \(cluster.advice(forNewAddressOf: $0))" }
-        return "\(moved ?? "")\(log); unless that shows something to mend, "
-            + cluster.advice.replacing(machine, of: found.instanceGroup)
+        return
+            "\(log); unless that shows something to mend, \(cluster.advice.replacing(machine, of: found.instanceGroup))"
     }
 
     /// The Nodes whose machines the cluster does not have, where that is a fault.

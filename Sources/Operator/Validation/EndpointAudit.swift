@@ -20,6 +20,7 @@ struct EndpointAudit {
             return ["\(key) is damaged; run \(update)"]
         }
         let (records, known) = (endpoints.records, try await endpoints.addresses.all())
+        let enrolled = try await endpoints.addresses.hosts().filter { $0.role == .controlPlane }.map(\.name)
         let faults: [String] = try records.compactMap { machine, record in
             if endpoints.signed[machine] == nil {
                 return
@@ -27,6 +28,10 @@ struct EndpointAudit {
                     + " check who can write to the store, delete the object, and run \(update)"
             }
             guard !known.isEmpty, known[machine] != record.address else { return nil }
+            if enrolled == [machine] {
+                return "\(machine) has not finished a change of its address from \(record.address); run kopslite init"
+                    + " --address ADDRESS on it, with the address that it is to have"
+            }
             return
                 "\(key) leads to \(record.address), but \(try layout.addresses()) has another address for \(machine);"
                 + " delete the wrong one, and run \(update)"

@@ -137,7 +137,7 @@ struct OptionSamples: Sendable, CustomStringConvertible {
         edit instancegroup nodes --set spec.maxSize=7
           --set=spec.maxSize=8 --unset=spec.nodeLabels
         enroll --host 10.0.0.7
-          --cluster --ssh-user --ssh-port --ignore as toolbox enroll
+          --cluster --ssh-user --ssh-port --ignore --script as toolbox enroll
           --instance-group --host --machine --etcd-volume --credentials as export join
         etcd backup
           --wait > EtcdBackupTests
@@ -233,6 +233,7 @@ struct OptionSamples: Sendable, CustomStringConvertible {
           --filename=none !
         init
           --address --machine --etcd-volume --ignore --wait > InitTests
+          --yes > AddressChangeTests
           --with-addons > Tests/e2e/cases/small-site/run
           --from --keyring > Tests/e2e/cases/one-machine/run
           --accept-differences --backup --specs as recover cluster
@@ -306,6 +307,7 @@ struct OptionSamples: Sendable, CustomStringConvertible {
         toolbox enroll --instance-group nodes --host 10.0.0.7
           --cluster=other.example.com --ssh-user=admin --ignore=swap !
           --instance-group --host --machine --etcd-volume --credentials as export join
+          --script > AddressChangeTests
           --ssh-port unshown
         toolbox machine-key --machine nodes-1 --address 10.64.0.2
           --machine=bogus --address=bogus !

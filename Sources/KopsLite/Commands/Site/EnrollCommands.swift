@@ -26,7 +26,14 @@ struct HostOptions: ParsableArguments {
         let cluster = try await ClusterResolver(in: repository).resolvedToInspect(
             try target.nameOption.resolve(target.clusterName ?? name, in: context)
         )
-        var enrollment = try Enrollment(of: login, named: machine, into: group(in: cluster), of: cluster, in: repository, context.world)
+        var enrollment = try Enrollment(
+            of: login,
+            named: machine,
+            into: group(in: cluster),
+            of: cluster,
+            in: repository,
+            context.world
+        )
         enrollment.note = { [console = context.console] in console.note($0) }
         enrollment.credentials = try credentials.map(context.readFile)
         enrollment.etcdVolumes = try Self.volumes(in: etcdVolume)
@@ -118,7 +125,9 @@ struct ToolboxEnroll: ContextCommand {
     var sshPort: UInt16?
     @Option(help: "The code of a preflight finding to ignore; may be repeated.")
     var ignore: [String] = []
-    @Flag(help: "For the new address of the worker in --machine: print a line to run there as root, instead of using ssh.")
+    @Flag(
+        help: "For the new address of the worker in --machine: print a line to run there as root, instead of using ssh."
+    )
     var script = false
 
     func validate() throws {

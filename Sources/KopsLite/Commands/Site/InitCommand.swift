@@ -21,7 +21,10 @@ struct InitCommand: ContextCommand {
 
     @Argument(help: "The cluster's DNS name; defaults to MACHINE.kopslite.local.")
     var clusterName: String?
-    @Option(help: "The machine's fixed IPv4 address; defaults to that of its default route. On a cluster's only control plane, its new one.")
+    @Option(
+        help:
+            "The machine's fixed IPv4 address; defaults to that of its default route. On a cluster's only control plane, its new one."
+    )
     var address: String?
     @Option(help: "The name of its node; defaults to its host name.")
     var machine: String?
@@ -138,7 +141,7 @@ struct InitCommand: ContextCommand {
         for warning in report.warnings {
             context.console.note("warning: \(warning.kind) \(warning.name): \(warning.message)")
         }
-        context.console.line("Your cluster \(name) is ready, and nothing is left to do. As root:")
+        context.console.line("Your cluster \(name) is ready. As root:")
         context.console.line(" * use it: kubectl get nodes")
         context.console.line(" * see how it is doing: kopslite status \(name)")
         context.console.line(" * try real traffic: kopslite validate cluster \(name) --deep")
@@ -156,13 +159,29 @@ struct InitCommand: ContextCommand {
     /// - Throws: ``CommandFailure`` if it has lost its address and is given none, since the cluster would never be ready.
     private func machineWithNewAddress(in context: CommandContext) async throws -> JoinedMachine? {
         let machine = try await LocalHost(in: context.world)
-        guard from == nil, let joined = try await JoinedMachine(behind: RootShell(in: context.world)) else { return nil }
+        guard from == nil, let joined = try await JoinedMachine(behind: RootShell(in: context.world)) else {
+            return nil
+        }
         guard clusterName ?? joined.cluster == joined.cluster else { return nil }
         if let address, address != joined.address || yes { return joined }
-        guard try await !machine.has(joined.address) else { return nil }
+        let again = "run kopslite init --address ADDRESS"
+        guard try await machine.has(joined.address) else {
+            throw CommandFailure(
+                "this machine no longer has its address \(joined.address)",
+                remedy: "give it that address again, or \(again)"
+            )
+        }
+        let hosts = try await StateOption.parse(["--state", joined.store]).repository(in: context).hosts(
+            of: joined.cluster
+        )
+        guard let listed = hosts.first(where: { $0.name == joined.name })?.login.address, listed != joined.address
+        else {
+            return nil
+        }
+        guard address == nil else { return joined }
         throw CommandFailure(
-            "this machine no longer has its address \(joined.address)",
-            remedy: "give it that address again, or run kopslite init \(joined.cluster) --address ADDRESS"
+            "the change of this machine's address from \(joined.address) to \(listed) is not finished",
+            remedy: "\(again) with the one that it is to have"
         )
     }
 

@@ -33,8 +33,8 @@ struct AddressChange {
 
     var address: String { host.login.address }
 
-    /// protokube then signs kubelet's certificate for the new address.
-    func record() async throws {
+    /// Lists the address, so that protokube signs kubelet's certificate for it; `others` changes what else the store has of it.
+    func record(then others: () async throws -> Void = {}) async throws {
         try await MachineAddresses(store: repository.store, layout: ClusterLayout(clusterName: cluster.name))
             .changeHosts { hosts in
                 try refuseHolder(among: hosts)
@@ -43,6 +43,7 @@ struct AddressChange {
                 }
                 hosts[index] = host
             }
+        try await others()
         // Without it, a recovery only has the former address.
         _ = await RecoveryCopy(of: cluster.name, in: repository).renew(now: world.now)
     }
@@ -59,7 +60,7 @@ struct AddressChange {
         return script
     }
 
-    /// Waits until the Node is ready at the new address.
+    /// Waits until the Node is ready at the new address, and has its Services follow.
     func awaitNode(progress: (String) -> Void) async throws {
         let elapsed = world.stopwatch()
         var said = ""
@@ -76,6 +77,16 @@ struct AddressChange {
                 said = obstacle
             }
             try await world.clock.sleep(for: .seconds(1))
+        }
+        try await restartProxy()
+    }
+
+    /// kube-proxy keeps its node's address and the hosts file, which names the API server, from its start.
+    private func restartProxy() async throws {
+        let (api, pods) = (try await world.kubeAPI(of: cluster, in: repository), "/api/v1/namespaces/kube-system/pods")
+        for pod in try await api.items(at: pods)
+        where pod.podNode == host.name && pod["metadata"]?["labels"]?["k8s-app"] == "kube-proxy" {
+            try await api.delete("\(pods)/\(pod.objectName)")
         }
     }
 
@@ -99,6 +110,7 @@ struct AddressChange {
             "\(address) is the address of the machine \(other.name), so \(host.name) cannot have it",
             remedy: "give \(host.name) another one; if \(other.name) has a new address too, first "
                 + cluster.advice(forNewAddressOf: other)
+                + "; to swap two addresses, let one of the machines take a free one in between"
         )
     }
 }

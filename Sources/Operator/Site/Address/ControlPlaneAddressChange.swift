@@ -59,7 +59,9 @@ package struct ControlPlaneAddressChange {
         steps.append("move \(change.host.name) from \(former) to \(address): its certificates, etcd and the kubeconfig")
         guard isServed else { return steps }
         steps.append("serve the state store at \(address), with a new certificate")
-        if !workers.isEmpty { steps.append("tell these workers over ssh: \(workers.map(\.name).joined(separator: ", "))") }
+        if !workers.isEmpty {
+            steps.append("tell these workers over ssh: \(workers.map(\.name).joined(separator: ", "))")
+        }
         return steps
     }
 
@@ -77,11 +79,12 @@ package struct ControlPlaneAddressChange {
                 "set spec.networkCIDR to \(cluster.networkCIDR); once all machines are in it, run kopslite update cluster \(cluster.name) --yes"
             )
         }
-        try await change.record()
-        guard isServed else { return }
-        var moved = cluster
-        moved.hosts = try await repository.hosts(of: cluster.name)
-        try await LocalStoreServer(of: moved, in: repository, world)?.serve(note: progress)
+        try await change.record {
+            guard isServed else { return }
+            var moved = cluster
+            moved.hosts = try await repository.hosts(of: cluster.name)
+            try await LocalStoreServer(of: moved, in: repository, world)?.serve(note: progress)
+        }
     }
 
     /// Tells this machine and the workers, and waits for its Node; returns what is left to do for workers that were not reached.

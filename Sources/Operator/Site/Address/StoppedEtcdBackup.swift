@@ -12,7 +12,7 @@ import Update
 
 /// Backs up the only member of etcd from its files on this machine, since etcd does not start without its address.
 struct StoppedEtcdBackup {
-    /// A snapshot is the database followed by its SHA-256. protokube starts etcd again, if that can run.
+    /// Writes the database followed by its SHA-256, which is a snapshot; protokube then starts etcd again if that can run.
     private static let copy = #"""
         set -eu
         data=$(sed -n 's/^ *--data-dir=\(.*\) \\$/\1/p' "/etc/systemd/system/$1")

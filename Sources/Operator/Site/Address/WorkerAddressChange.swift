@@ -43,7 +43,8 @@ struct WorkerAddressChange {
         guard found.store == store || store == LocalStore.url else {
             throw CommandFailure(
                 "\(name) follows the state store \(found.store), and not \(store)",
-                remedy: "if the store has moved, repeat that move; otherwise run nodeup reset on it, and enroll it again"
+                remedy:
+                    "if the store has moved, repeat that move; otherwise run nodeup reset on it, and enroll it again"
             )
         }
         try await refuseOriginal(of: found)

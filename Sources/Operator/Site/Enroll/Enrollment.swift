@@ -65,7 +65,9 @@ package struct Enrollment: Sendable {
         }
         try cluster.requireMachineAddress(login.address, for: "the new machine")
         guard login.isValid else { throw CommandFailure("\"\(login.user ?? "")\" is not a user name") }
-        let former = (cluster.hosts.first { $0.login.address == login.address } ?? cluster.hosts.first { $0.name == machine })?.login
+        let former =
+            (cluster.hosts.first { $0.login.address == login.address } ?? cluster.hosts.first { $0.name == machine })?
+            .login
         self.machine = machine
         self.login = SSHLogin(
             address: login.address,
@@ -239,7 +241,9 @@ package struct Enrollment: Sendable {
         }
         if let other = others.first(where: { $0.name == host.name || $0.login.address == login.address }) {
             if cluster.isOnlyControlPlane(other) { throw Self.controlPlane(other, of: cluster) }
-            let move = other.role == .controlPlane ? "" : "; if it has a new address, \(cluster.advice(forNewAddressOf: other))"
+            let move =
+                other.role == .controlPlane
+                ? "" : "; if it has a new address, \(cluster.advice(forNewAddressOf: other))"
             throw CommandFailure(
                 "machine \(other.name) is already enrolled in \(other.group), at \(other.login.address)",
                 remedy: "use another --machine and --host, or \(deletion(of: other))\(move)"

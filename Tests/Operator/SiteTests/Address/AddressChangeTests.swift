@@ -98,7 +98,11 @@ import Testing
         ]
     }
 
-    private func expect(_ machine: String, at address: String, sourceLocation: SourceLocation = #_sourceLocation)
+    private func expect(
+        _ machine: String,
+        at address: String,
+        sourceLocation: SourceLocation = #_sourceLocation
+    )
         async throws
     {
         let inputs = try JSONValue(parsing: Array(read("\(machine)/var/lib/kopslite/inputs.json").utf8))
@@ -124,6 +128,28 @@ import Testing
         #expect(try await bench.hostNames == ["first", "second"])
     }
 
+    @Test func kubeProxyStartsAnewOnThatMachineAlone() async throws {
+        moveWorker()
+        try await bench.succeed(worker)
+        let deletions = bench.kube.changes.filter { $0.method == "DELETE" }.map(\.path)
+        #expect(deletions.count == 1 && deletions[0].contains("kube-proxy") && deletions[0].hasSuffix("second"))
+    }
+
+    @Test func aChangeThatWasLeftHalfDoneIsNamed() async throws {
+        try await MachineAddresses(store: bench.authenticated, layout: ClusterLayout(clusterName: name)).changeHosts {
+            $0[0] = EnrolledHost(
+                name: "first",
+                group: $0[0].group,
+                role: .controlPlane,
+                login: .init(address: "10.0.0.15")
+            )
+        }
+        bench.kube.nodes = [node("first", at: "10.0.0.5")]
+        await bench.refuse("init --wait 0", saying: "from 10.0.0.5 to 10.0.0.15 is not finished")
+        #expect(await bench.run("init --wait 0 --address 10.0.0.5 --yes").output.contains("first is ready at 10.0.0.5"))
+        try await expect("first", at: "10.0.0.5")
+    }
+
     @Test func aWorkerIsNotReadyUntilItsNodeHasTheAddress() async throws {
         moveWorker()
         bench.kube.nodes = [node("second", at: "10.0.0.6")]
@@ -138,14 +164,16 @@ import Testing
         await bench.refuse("enroll \(name) --host 10.0.0.17 --machine second", saying: "is not second")
         await bench.refuse("enroll \(name) --host 10.0.0.7", saying: "is the address of the machine third")
         await bench.refuse("enroll \(name) --host 10.0.0.6 --machine fourth", saying: "keeps its name")
-        await bench.refuse("enroll \(name) --host 10.0.0.15 --machine first", saying: "kopslite init \(name) --address")
+        await bench.refuse("enroll \(name) --host 10.0.0.15 --machine first", saying: "kopslite init --address")
         try await expect("second", at: "10.0.0.6")
     }
 
     @Test func aWorkerWithoutSSHGetsALine() async throws {
         let line = try await bench.succeed("\(worker) --machine second --script")
         #expect(line.split(separator: "\n").count == 1)
-        #expect(try await rack.execute(["bash", "-c", line], at: SSHLogin(address: "localhost"), input: []).status == 1)
+        #expect(
+            try await rack.execute(["bash", "-c", line], at: SSHLogin(address: "localhost"), input: []).status == 1
+        )
         #expect(try await rack.execute(["bash", "-c", line], at: SSHLogin(address: "10.0.0.6"), input: []).status == 0)
         try await expect("second", at: "10.0.0.16")
         try await expect("first", at: "10.0.0.5")
@@ -162,7 +190,9 @@ import Testing
         try write(former.credentials(with: "s3cr3t"), to: "second" + BootConfig.credentialsPath)
         var script = MoveScript(cluster: name, machine: "second")
         script.follow(server: moved)
-        #expect(try await rack.execute(["sh", "-c", script.line], at: SSHLogin(address: "10.0.0.6"), input: []).status == 0)
+        #expect(
+            try await rack.execute(["sh", "-c", script.line], at: SSHLogin(address: "10.0.0.6"), input: []).status == 0
+        )
         #expect(try read("second" + BootConfig.credentialsPath).hasSuffix(moved.credentials(with: "s3cr3t")))
         #expect(try boot(of: "second").store == moved.url)
     }
@@ -204,16 +234,26 @@ import Testing
     @Test func validateGivesEachRoleItsRemedy() async throws {
         func remedy(for machine: String) async throws -> String {
             var status = AgentStatus.sample(machine, .converged)
-            status.health = HealthReport(.failed, reasons: [AgentFailure(code: AgentFailure.lostAddressCode, message: "lost")])
+            status.health = HealthReport(
+                .failed,
+                reasons: [AgentFailure(code: AgentFailure.lostAddressCode, message: "lost")]
+            )
             try await bench.report(status)
             let lines = await bench.run("validate cluster \(name) -o json").exited(2).output.split(separator: "\n")
             return lines.filter { $0.contains(AgentFailure.lostAddressCode) }.joined()
         }
         #expect(try await remedy(for: "second").contains("kopslite enroll \(name) --machine second --host ADDRESS"))
         let only = try await remedy(for: "first")
-        #expect(only.contains("kopslite init \(name) --address ADDRESS on first") && !only.contains("delete instance"))
+        #expect(only.contains("kopslite init --address ADDRESS on first") && !only.contains("delete instance"))
         try await MachineAddresses(store: bench.authenticated, layout: ClusterLayout(clusterName: name)).changeHosts {
-            $0.append(EnrolledHost(name: "peer", group: "control-plane-a", role: .controlPlane, login: .init(address: "10.0.0.9")))
+            $0.append(
+                EnrolledHost(
+                    name: "peer",
+                    group: "control-plane-a",
+                    role: .controlPlane,
+                    login: .init(address: "10.0.0.9")
+                )
+            )
         }
         let several = try await remedy(for: "first")
         #expect(several.contains("delete instance first") && !several.contains("kopslite init"))
