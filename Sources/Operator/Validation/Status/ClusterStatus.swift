@@ -82,6 +82,10 @@ package struct ClusterStatus: Sendable {
             return "wait for the change to reach every machine: kopslite watch cluster \(cluster)"
         }
         guard let first = problems.first ?? warnings.first else { return nil }
+        if first.kind == "RollingUpdate" {
+            return
+                "wait for the rolling update; if its command has ended, see kopslite rolling-update cluster \(cluster)"
+        }
         // A finding says what is wrong, and after a semicolon what helps.
         let advice = first.message.split(separator: "; ", maxSplits: 1).dropFirst().first
         if let advice { return first.name == cluster ? String(advice) : "\(first.subject): \(advice)" }
