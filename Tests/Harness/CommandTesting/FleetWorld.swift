@@ -52,7 +52,10 @@ struct FleetWorld: World {
     func run(_ line: String) async -> Bench.Result {
         let transcript = Transcript()
         var context = CommandContext(world: self, console: transcript.console())
-        context.readFile = { Array(try #require(bench.files[$0]).utf8) }
+        context.readFile = { path in
+            guard let text = bench.files[path] else { throw CommandFailure("\(path) does not exist") }
+            return Array(text.utf8)
+        }
         context.readAnswer = { answer }
         context.runProgram = { arguments, variables in
             hooks.add((arguments + [variables["KOPSLITE_COST"] ?? ""]).joined(separator: " "))
