@@ -334,7 +334,8 @@ let operatorTargets: [Target] = [
         "Operator/Site",
         [
             "CLinux", "Clouds", "ClusterAPI", "ClusterState", "Core", "Etcd", "EtcdRecords", "HTTP", "Keys", "KubeAPI",
-            "Machines", "NodeBuilders", "NodeProtocols", "ObjectStores", "PKI", "Processes", "Rollout", "Specs", "StateStore", "Update", system,
+            "Machines", "NodeBuilders", "NodeProtocols", "ObjectStores", "PKI", "Processes", "Rollout", "Specs",
+            "StateStore", "Update", system,
         ],
         resources: [
             "Enroll/join.sh", "Enroll/cloud-config.yaml", "Enroll/meta-data.yaml", "Serving/nginx.conf",
