@@ -116,9 +116,13 @@ struct ClusterValidation {
 
         if let reason = observation.apiFailure {
             let fault = observation.lacksKeyring ? "cannot be asked" : "does not answer"
-            problems.append(
-                .init(kind: "API", name: cluster.network.apiHost, message: "the API server \(fault): \(reason)")
-            )
+            var message = "the API server \(fault): \(reason)"
+            // The machine itself reports a lost address only after a minute.
+            if !observation.lacksKeyring, let only = cluster.hosts.first(where: cluster.isOnlyControlPlane) {
+                message += "; if \(only.name) has a new address, \(cluster.advice(forNewAddressOf: only))"
+                message += "; otherwise see journalctl -u protokube on it"
+            }
+            problems.append(.init(kind: "API", name: cluster.network.apiHost, message: message))
         }
         return problems + (hasSharedAddress ? silentAddress() : [])
     }
