@@ -30,7 +30,7 @@ struct EndpointAudit {
             guard !known.isEmpty, known[machine] != record.address else { return nil }
             if enrolled == [machine] {
                 return "\(machine) has not finished a change of its address from \(record.address); run kopslite init"
-                    + " --address ADDRESS on it, with the address that it is to have"
+                    + " --address ADDRESS, as root on it and with the address that it is to have"
             }
             return
                 "\(key) leads to \(record.address), but \(try layout.addresses()) has another address for \(machine);"

@@ -94,13 +94,13 @@ import Testing
     }
 
     @Test(arguments: [false, true]) func aPendingPodFailsNothingIfItIsOptional(isOptional: Bool) async throws {
-        let result = try await validate { system in
-            var pod = TestSystem.pod("metrics-server-a", app: "metrics-server", on: Self.control)
-            pod["spec"]?["priorityClassName"] = "system-cluster-critical"
-            pod["status"] = ["phase": "Pending"]
-            if isOptional { pod["metadata"]?["labels"]?["kopslite.io/optional"] = "true" }
-            system.pods["metrics-server-a"] = pod
-        }
+        var pod = TestSystem.pod("metrics-server-a", app: "metrics-server", on: Self.control)
+        pod["spec"]?["priorityClassName"] = "system-cluster-critical"
+        pod["status"] = ["phase": "Pending"]
+        if isOptional { pod["metadata"]?["labels"]?["kopslite.io/optional"] = "true" }
+        let bench = try await ValidateTests().healthy()
+        bench.kube.pods.append(pod)
+        let result = await bench.run("validate cluster demo.example.com")
         #expect(result.code == (isOptional ? 0 : 2), "\(result.text)")
     }
 

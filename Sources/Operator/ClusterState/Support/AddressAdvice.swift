@@ -12,7 +12,7 @@ extension ResolvedCluster {
         if host.role != .controlPlane {
             return "run kopslite enroll \(name) --machine \(host.name) --host ADDRESS"
         }
-        if isOnlyControlPlane(host) { return "run kopslite init --address ADDRESS on \(host.name)" }
+        if isOnlyControlPlane(host) { return "run kopslite init --address ADDRESS, as root on \(host.name)" }
         return advice.replacing(host.name, of: host.group)
     }
 }

@@ -244,7 +244,7 @@ import Testing
         }
         #expect(try await remedy(for: "second").contains("kopslite enroll \(name) --machine second --host ADDRESS"))
         let only = try await remedy(for: "first")
-        #expect(only.contains("kopslite init --address ADDRESS on first") && !only.contains("delete instance"))
+        #expect(only.contains("kopslite init --address ADDRESS, as root on first") && !only.contains("delete instance"))
         try await MachineAddresses(store: bench.authenticated, layout: ClusterLayout(clusterName: name)).changeHosts {
             $0.append(
                 EnrolledHost(
