@@ -234,7 +234,7 @@ struct OptionSamples: Sendable, CustomStringConvertible {
         init
           --address --machine --etcd-volume --ignore --wait > InitTests
           --yes > AddressChangeTests
-          --with-addons > Tests/e2e/cases/small-site/run
+          --with-addons > Tests/e2e/site
           --from --keyring > Tests/e2e/cases/one-machine/run
           --accept-differences --backup --specs as recover cluster
           --kubernetes-version --etcd-version --file-repository --container-runtime --bootstrapper --networking as create cluster
