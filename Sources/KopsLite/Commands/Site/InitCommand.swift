@@ -207,7 +207,9 @@ struct InitCommand: ContextCommand {
             clock: world.clock
         )
         let left = try await change.apply(progress: console.line)
-        console.line("\(machine.name) is ready at \(address), and its pods follow. On other computers, export the kubeconfig again.")
+        console.line(
+            "\(machine.name) is ready at \(address), and its pods follow. On other computers, export the kubeconfig again."
+        )
         left.forEach(console.line)
         return left.isEmpty
     }
