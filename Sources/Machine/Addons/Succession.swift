@@ -69,7 +69,7 @@ struct Succession {
         )
         let pods = try await cluster.objects(matching: rule).filter { pod in
             let owners: [JSONValue] = pod["metadata"]?["ownerReferences"]?.array ?? []
-            return pod.isLivePod && owners.contains { $0["kind"] == "DaemonSet" }
+            return pod.isLivePod && owners.contains { $0["kind"] == "DaemonSet" && $0["name"]?.string == workload.name }
         }
         let wanted = live.member(at: "status.desiredNumberScheduled")?.wholeNumber ?? 0
         guard wanted > 0, pods.count >= wanted, pods.contains(where: \.isReady) else {

@@ -37,9 +37,10 @@ struct SuccessionTests {
             func status(_ isReady: Bool) -> JSONValue {
                 ["conditions": [["type": "Ready", "status": isReady ? "True" : "False"]]]
             }
-            func pod(of kind: String, on node: String, isReady: Bool) -> JSONValue {
-                [
-                    "metadata": ["name": .string("door-\(node)"), "ownerReferences": [["kind": .string(kind)]]],
+            func pod(of kind: String, named name: String = "door", on node: String, isReady: Bool) -> JSONValue {
+                let owner: JSONValue = ["kind": .string(kind), "name": .string(name)]
+                return [
+                    "metadata": ["name": .string("\(name)-\(node)"), "ownerReferences": [owner]],
                     "spec": ["nodeName": .string(node)], "status": status(isReady),
                 ]
             }
@@ -50,6 +51,7 @@ struct SuccessionTests {
             lists["Pod"] =
                 ["a", "b"].map { pod(of: "DaemonSet", on: $0, isReady: ready.contains($0)) }
                 + [pod(of: "ReplicaSet", on: "b", isReady: true)]
+                + [pod(of: "DaemonSet", named: "other", on: "a", isReady: false)]
         }
 
         func startDeployment() {
