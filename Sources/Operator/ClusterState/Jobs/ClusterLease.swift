@@ -186,7 +186,7 @@ package final class ClusterLease {
         }
         let result = await Result {
             if !isDeletion, try await store.read([layout.head(), layout.cluster()]).isEmpty { throw deleted(by: nil) }
-            return try await WriteFence.$check.withValue({ try await keeper.confirm() }, operation: work)
+            return try await WriteFence.$check.withValue(WriteFence { try await keeper.confirm() }, operation: work)
         }
         if isDeletion, case .success(let value) = result {
             try await keeper.confirm()

@@ -56,7 +56,7 @@ actor LeaseKeeper {
             guard !holding || !isReleased && age() >= Self.interval else { return }
             var (next, started) = (lease, clock.stopwatch())
             do {
-                try await WriteFence.$check.withValue({}) { try await next.write(holding: holding) }
+                try await WriteFence.$check.withValue(WriteFence {}) { try await next.write(holding: holding) }
             } catch let lost as Lease<ClusterLease.Record>.Lost {
                 loss = failure(after: lost.holder)
             }
