@@ -276,7 +276,7 @@ let operatorTargets: [Target] = [
         [
             "Addons", "Assets", "Catalogue", "CloudObjects", "Clouds", "ClusterAPI", "Convergence", "Core",
             "EtcdRecords", "HTTP", "KubeAPI", "NodeBuilders", "ObjectStores", "PKI", "Processes", "SpecTasks",
-            "StateStore", system, yams,
+            "StateStore", crypto, system, yams,
         ]
     ),
     library(

@@ -201,10 +201,9 @@ struct GenerationRun {
         ).decide()
     }
 
-    /// Keeps the former inputs if the new ones' proxy does not work.
+    /// Keeps the former inputs if the new ones' proxy or authorities do not work.
     private func useProxy(of admitted: inout GenerationAdmission.Outcome) async throws {
-        let proxy = admitted.inputs.config.egressProxy
-        guard let refusal = await MachineProxy.change(to: proxy, reading: run.store, of: loader.boot) else { return }
+        guard let refusal = try await run.route(as: admitted.inputs) else { return }
         guard let former else { throw refusal }
         admitted.inputs = former
         admitted.obstacle = refusal

@@ -136,11 +136,13 @@ struct NodeRun {
 
     private func boot(on node: LiveNode) async throws -> BootConfig {
         EgressProxy.current = await MachineProxy.read(on: node, boot: configFile)
-        return try await BootConfig(
+        let boot = try await BootConfig(
             from: configFile,
             on: node,
             otherwise: "without a cluster, use `nodeup apply --tasks FILE`"
         )
+        try await MachineTrust(node: node).start(with: boot.trustBundle)
+        return boot
     }
 
     private func inputLoader(

@@ -182,7 +182,7 @@ extension Run {
     ) -> [any Step] {
         let nodeState = NodeState(node: node)
         let api = LocalAPIServer(nodeState: nodeState, http: http, nodes: watches.nodes)
-        let addons = AddonSource(nodeState: nodeState, clusterState: clusterState)
+        let addons = AddonSource(nodeState: nodeState, clusterState: clusterState, cluster: api)
         func addonsStep(isEssential: Bool) -> AddonsStep {
             var step = AddonsStep(isEssential: isEssential, source: addons, cluster: api, clock: clock) {
                 await reporter.follows(generation: $0, despite: $1)

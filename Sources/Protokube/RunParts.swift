@@ -13,10 +13,11 @@ struct RunParts: Sendable {
         let listening = BackgroundQueue()
         let backupCopies = BackgroundQueue()
         let recoveryCopies = BackgroundQueue()
+        let auditCopies = BackgroundQueue()
 
         func run() async {
             await withDiscardingTaskGroup { group in
-                for queue in [polls, monitoring, listening, backupCopies, recoveryCopies] {
+                for queue in [polls, monitoring, listening, backupCopies, recoveryCopies, auditCopies] {
                     group.addTask { await queue.run() }
                 }
             }

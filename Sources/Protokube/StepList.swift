@@ -66,6 +66,8 @@ struct StepList {
             run.clusterSteps(parts.clusterState, reporter, parts.watches, decides),
             needs.isEnrolled ? [balancer] : [],
             [run.doorbellStep(parts.watches), run.maintenanceStep(members, parts.witness, parts.watches, decides)],
+            // Last, so that its failure hides no other.
+            [audit],
         ]
         return (start + rest).flatMap(\.self)
     }
@@ -126,6 +128,16 @@ struct StepList {
                 job: BackgroundJob(on: recovery)
             ),
         ]
+    }
+
+    private var audit: AuditCopyStep {
+        let job = BackgroundJob<Void>(on: parts.queues.auditCopies)
+        return AuditCopyStep(
+            nodeState: parts.nodeState,
+            clusterState: parts.clusterState,
+            job: job,
+            now: run.clock.stopwatch()
+        )
     }
 
     private var renewals: RenewalStep {

@@ -38,6 +38,7 @@ extension Root {
         get instancegroups --name demo.example.com
         get addons demo.example.com
         get assets demo.example.com
+        get audit-log demo.example.com --since 7d
         get drift demo.example.com
         get endpoints demo.example.com
         get instances demo.example.com

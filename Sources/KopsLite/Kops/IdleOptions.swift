@@ -31,7 +31,8 @@ struct IdleOptions {
           --internal ~ with --api-server
           --use-kubeconfig ~ here, since no API server is asked
         get assets
-          --images --output ~ with --copy
+          --output ~ with --copy
+          --images ~ with --to
         get clusters
           --full ~ without --output
         get instances

@@ -39,8 +39,7 @@ struct DeepOptions: ParsableArguments {
     /// `nil` without `--deep`.
     func traffic(for cluster: ResolvedCluster) -> TrafficOptions? {
         var options = TrafficOptions()
-        options.image =
-            deepImage ?? cluster.cluster.metadata.annotations[TrafficOptions.imageAnnotation] ?? options.image
+        options.image = deepImage ?? TrafficOptions.image(of: cluster).destination
         (options.checksLoadBalancer, options.checksClaim) = (deepLoadBalancer, deepClaim)
         (options.timeout, options.kubeconfig) = (deepTimeout?.duration, kubeconfig)
         return deep ? options : nil

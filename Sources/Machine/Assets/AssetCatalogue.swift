@@ -11,8 +11,6 @@ package struct AssetCatalogue {
     let etcdVersion: String
     package var architecture = Architecture.current
     package var bootstrapper = Bootstrapper.nodeup
-    /// Whether the components' images come from a registry instead of archives.
-    package var pullsImages = false
     package var cniVersion = Self.cniVersion
 
     /// The etcd release to use if the spec names none.
@@ -25,6 +23,8 @@ package struct AssetCatalogue {
     /// Images that a repository may contain in addition to those of the release site; otherwise they are pulled from a
     /// registry.
     package static let optionalImages = ["pause", "kube-dns"]
+    /// The folder of a repository with the images that a bundle has fetched from their registries.
+    package static let bundledImages = "registries/"
 
     package init(release: KubernetesRelease, controlPlane: KubernetesRelease, etcdVersion: String) {
         (self.release, self.controlPlane, self.etcdVersion) = (release, controlPlane, etcdVersion)
@@ -32,10 +32,6 @@ package struct AssetCatalogue {
 
     /// The files that machines of a role require.
     package func requests(for role: InstanceRole) -> [AssetResolver.Request] {
-        files(for: role).filter { $0.image == nil || !pullsImages }
-    }
-
-    private func files(for role: InstanceRole) -> [AssetResolver.Request] {
         var requests = [binary("kubelet"), image("kube-proxy", of: release), cni]
         if bootstrapper == .kubeadm { requests.append(binary("kubeadm")) }
         guard role == .controlPlane else { return requests }
@@ -71,6 +67,12 @@ package struct AssetCatalogue {
             path: "binaries/\(program)/v\(version)/\(file)",
             origin: .project(url: "\(folder)/\(file)", digests: "\(folder)/\(isRunc ? "runc" : file).sha256sum")
         )
+    }
+
+    /// The archive of an image, given its full name; no file system of a portable disk minds its path.
+    package static func request(forImage image: String, on architecture: Architecture) -> AssetResolver.Request {
+        let file = String(image.map { ":@".contains($0) ? "_" : $0 })
+        return AssetResolver.Request(name: image, path: "\(bundledImages)\(architecture)/\(file).tar", image: image)
     }
 
     package func agent(_ name: String) -> AssetResolver.Request {

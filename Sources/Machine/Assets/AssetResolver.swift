@@ -54,7 +54,7 @@ package struct AssetResolver {
         package var name: String
         package var path: String
         /// The image reference in an image archive.
-        var image: String?
+        package var image: String?
         /// Where the file comes from if the repository lacks it.
         package var origin: Origin?
     }
@@ -133,12 +133,15 @@ package struct AssetResolver {
 
     /// Image archives that only a lock file lists, such as those of add-ons; missing ones are pulled from a registry.
     package func lockedImages(_ names: [String]) -> [AssetLock.Entry] {
-        archives.filter { names.contains($0.name) }.map(entry)
+        archives.filter { names.contains($0.name) && !$0.path.hasPrefix(AssetCatalogue.bundledImages) }.map(entry)
     }
 
     private var archives: [LockEntry] {
         locked.filter { $0.kind == "image" && Architecture(named: $0.architecture ?? "amd64") == architecture }
     }
+
+    /// Whether a bundle has brought images, which are found by their paths.
+    package var hasBundledImages: Bool { locked.contains { $0.path.hasPrefix(AssetCatalogue.bundledImages) } }
 
     /// Finds image archives by their image references.
     ///
@@ -241,7 +244,7 @@ package struct AssetResolver {
     }
 
     /// A small file, with the status 200; with 404 or 403 if it does not exist.
-    private static func read(_ url: String, http: any HTTPClient) async throws -> HTTPResponse {
+    package static func read(_ url: String, http: any HTTPClient) async throws -> HTTPResponse {
         if let file = URL(string: url), file.isFileURL {
             guard let data = FileManager.default.contents(atPath: file.path) else { return HTTPResponse(status: 404) }
             return HTTPResponse(status: 200, body: [UInt8](data))

@@ -17,6 +17,9 @@ package enum FirstImages {
         of config: NodeConfig,
         baked: [String: String]
     ) -> [any NodeTask] {
+        // No pod of a sealed cluster should send containerd to a registry for an image that is on its way.
+        let all = config.assetsSealed ? tasks.compactMap { ($0 as? ImageTask)?.id } : []
+        let tasks = delaying(tasks, [.service(KubeletBuilder.service)], until: all)
         guard config.role == .node, config.assets["kube-proxy"] != nil else { return tasks }
         let missing = ["pause", "kube-proxy"].filter { name in
             config.assets[name].map { $0.sha256 != baked[name] } ?? false
@@ -28,7 +31,15 @@ package enum FirstImages {
         if config.network.hasExternalCNI != true, config.tasks(.beforeRuntime).isEmpty {
             later.insert(.archive(NodePaths.cniBinaries))
         }
-        return tasks.map { task -> any NodeTask in
+        return delaying(tasks, later, until: imports)
+    }
+
+    private static func delaying(
+        _ tasks: [any NodeTask],
+        _ later: Set<TaskID>,
+        until imports: [TaskID]
+    ) -> [any NodeTask] {
+        tasks.map { task -> any NodeTask in
             guard later.contains(task.id), var waiting = task as? any DeclaredTask else { return task }
             waiting.after += imports
             return waiting

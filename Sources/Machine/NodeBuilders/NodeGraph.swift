@@ -6,7 +6,7 @@ package enum NodeGraph {
     /// Ordered by urgency: of the tasks that can run, the engine starts the first, so slow tasks and those that others
     /// wait for come first.
     private static let builders: [any NodeBuilder] = [
-        ProxyBuilder(),
+        ProxyBuilder(), TrustBuilder(),
         RuntimeBuilder(), PackagesBuilder(), DiscoveryBuilder(), KernelBuilder(), HostsBuilder(), ImagesBuilder(),
         KubeletBuilder(), CNIBuilder(), BootBuilder(),
         MetadataGuardBuilder(), MountsBuilder(),

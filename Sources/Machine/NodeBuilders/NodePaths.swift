@@ -105,5 +105,10 @@ package enum NodePaths {
     static let kubeadmReceipts: FilePath = "/var/lib/kopslite/kubeadm"
     package static let kubeadmKubeletConfiguration: FilePath = "/var/lib/kubelet/config.yaml"
     package static let kubeadmKubeletFlags: FilePath = "/var/lib/kubelet/kubeadm-flags.env"
-    static let containerdSocket = "unix:///run/containerd/containerd.sock"
+    static let containerdSocket = "unix://" + runtimeSocket
+    package static let runtimeSocket = "/run/containerd/containerd.sock"
+    /// The copy of the cluster's further certificates that update-ca-certificates(8) reads.
+    package static let installedTrustBundle: FilePath = "/usr/local/share/ca-certificates/kopslite.crt"
+    /// The API server's audit log, unless the spec names another.
+    package static let auditLog: FilePath = "/var/log/kubernetes/audit/audit.log"
 }

@@ -11,21 +11,26 @@ package struct RegistryLogin: Sendable {
 
     let bytes: [UInt8]
 
-    /// The values of containerd's `config.toml` that let it pull an image by itself; none without credentials for it.
+    /// The values of containerd's `config.toml` with the logins that kubelet does not pass along.
     ///
-    /// kubelet passes no credentials along for the sandbox image.
+    /// Those are the one for the sandbox image, if that is pulled, and those of mirrors. The latter are all that there are,
+    /// so that another mirror needs no restart.
     ///
     /// - Source: `PullImage` in containerd's CRI plugin, 1.6 to 2.3.
-    func containerdSettings(for image: String) -> [[String]: JSONValue] {
-        guard let entry = entry(for: image) else { return [:] }
-        let registry = ImageName(image).registry
-        let table: [String] =
-            ContainerdSpec.cri + [
-                "registry", "configs", registry == "docker.io" ? "registry-1.docker.io" : registry, "auth",
-            ]
+    func containerdSettings(sandbox: String?, hasMirrors: Bool) -> [[String]: JSONValue] {
+        var hosts: [String: JSONValue] = [:]
+        let entries = hasMirrors ? self.entries : [:]
+        for key in entries.keys.sorted(by: >) { hosts[String(Self.scope(of: key).prefix { $0 != "/" })] = entries[key] }
+        if let sandbox, let entry = entry(for: sandbox) { hosts[ImageName(sandbox).registry] = entry }
         var settings: [[String]: JSONValue] = [:]
-        for field in ["auth", "username", "password"] {
-            if let value = entry[field]?.string, !value.isEmpty { settings[table + [field]] = .string(value) }
+        for (host, entry) in hosts {
+            let table =
+                ContainerdSpec.cri + [
+                    "registry", "configs", host == "docker.io" ? "registry-1.docker.io" : host, "auth",
+                ]
+            for field in ["auth", "username", "password"] {
+                if let value = entry[field]?.string, !value.isEmpty { settings[table + [field]] = .string(value) }
+            }
         }
         return settings
     }
@@ -39,9 +44,11 @@ package struct RegistryLogin: Sendable {
         return entry["username"]?.string.map { "\($0):\(entry["password"]?.string ?? "")" }
     }
 
+    private var entries: [String: JSONValue] { (try? JSONValue(parsing: bytes))?["auths"]?.object ?? [:] }
+
     /// The most specific entry of `auths` for an image.
     private func entry(for image: String) -> JSONValue? {
-        let entries = (try? JSONValue(parsing: bytes))?["auths"]?.object ?? [:]
+        let entries = self.entries
         let keys = entries.keys.sorted().filter { ImageName(image).text.hasPrefix(Self.scope(of: $0)) }
         return keys.max { Self.scope(of: $0).count < Self.scope(of: $1).count }.flatMap { entries[$0] }
     }

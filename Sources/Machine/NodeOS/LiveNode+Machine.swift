@@ -145,6 +145,13 @@ extension LiveNode {
         return try await ImageStore(runtime, runner: runner).load(archive)
     }
 
+    /// See ``NodeWriter/tagImage(_:as:in:)``.
+    public func tagImage(_ identifier: String, as name: String, in runtime: String) async throws {
+        try requireMachine("naming an image in \(runtime)")
+        defer { listings.forget() }
+        try await ImageStore(runtime, runner: runner).tag(identifier, as: name)
+    }
+
     /// See ``NodeWriter/removeImage(_:from:)``.
     public func removeImage(_ identifier: String, from runtime: String) async throws {
         try requireMachine("removing an image from \(runtime)")

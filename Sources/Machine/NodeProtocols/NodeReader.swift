@@ -92,6 +92,8 @@ public protocol NodeWriter: NodeReader {
     /// Imports a docker-archive into a runtime and returns the identifiers under which ``NodeReader/images(in:)`` lists
     /// them.
     func importImage(_ archive: FilePath, into runtime: String) async throws -> [String]
+    /// Gives an image a further name, which another image loses.
+    func tagImage(_ identifier: String, as name: String, in runtime: String) async throws
     /// Removes an image from a runtime.
     func removeImage(_ identifier: String, from runtime: String) async throws
     /// Keeps kubelet from removing an image as unused, where the runtime has a way to say so.

@@ -52,6 +52,6 @@ extension BootConfig {
         minimumGeneration = boot.minimumGeneration
         (self.platform, placement) = (boot.platform, identity.placement)
         hasWarmPool = boot.hasWarmPool
-        egressProxy = boot.egressProxy
+        (egressProxy, trustBundle) = (boot.egressProxy, boot.trustBundle)
     }
 }

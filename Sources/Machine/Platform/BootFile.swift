@@ -19,6 +19,7 @@ public struct BootFile: Codable, Sendable, Equatable {
     public var hasWarmPool: Bool?
     /// The proxy that the machine uses until it has read a generation; `nil` if there is none.
     public var egressProxy: EgressProxy?
+    var trustBundle: String?
 
     /// Creates the file that all machines of a group share.
     public init(

@@ -60,6 +60,8 @@ public struct ImageTask: DeclaredTask {
     public let ensure: Ensure
     /// Whether kubelet must not remove it as unused.
     package var isPinned = false
+    /// A name that containerd gives it besides the archive's.
+    package var alias: String?
     /// The images of one lane are imported one at a time, in their order.
     public package(set) var lane: String?
 
@@ -134,7 +136,9 @@ public struct ImageTask: DeclaredTask {
     /// Plans the steps from the current state to the declared one.
     public func plan(from found: Found?) throws -> [Step] {
         guard ensure == .present else { return found.map { [.remove($0.identifiers)] } ?? [] }
-        guard let found, found.isPinned || !isPinned else { return [.load(sha256, bringingBack: nil)] }
+        guard let found, found.isPinned || !isPinned, alias.map(found.identifiers.contains) != false else {
+            return [.load(sha256, bringingBack: nil)]
+        }
         return found.missing.isEmpty ? [] : [.load(sha256, bringingBack: found.missing.count)]
     }
 
@@ -143,13 +147,17 @@ public struct ImageTask: DeclaredTask {
         switch step {
         case .load:
             try await node.verify(source, sha256: sha256, for: "import an image into \(runtime)")
-            let identifiers = try await node.importImage(source, into: runtime)
+            var identifiers = try await node.importImage(source, into: runtime)
             guard !identifiers.isEmpty else {
                 throw conflict(
                     "image-empty",
                     "cannot import \(source) into \(runtime): the archive contains no image",
                     hint: "use an archive written by `docker save`"
                 )
+            }
+            if let alias, !identifiers.contains(alias) {
+                try await node.tagImage(identifiers[0], as: alias, in: runtime)
+                identifiers.append(alias)
             }
             for identifier in identifiers where isPinned { try await node.pinImage(identifier, in: runtime) }
             let record = Note(runtime: runtime, identifiers: identifiers.sorted(), pinned: isPinned ? true : nil)

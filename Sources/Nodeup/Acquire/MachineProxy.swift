@@ -27,16 +27,6 @@ enum MachineProxy {
         do { return (try await node.note(at: boot) as Boot?)?.egressProxy } catch { return EgressProxy.current }
     }
 
-    /// Changes this process to another proxy, and returns why the present one stays.
-    static func change(to new: EgressProxy?, reading store: any StateStore, of boot: BootConfig) async -> Failure? {
-        await change(
-            from: EgressProxy.current,
-            to: new,
-            use: { EgressProxy.current = $0 },
-            readStore: { _ = try await store.read(ClusterLayout(clusterName: boot.clusterName).head()) }
-        )
-    }
-
     /// Changes to another proxy, but only if the store can be read through it: otherwise no correction would arrive.
     ///
     /// - Returns: Why the old one stays; `nil` if the new one is in use.
@@ -62,5 +52,23 @@ enum MachineProxy {
                 cause: error
             )
         }
+    }
+}
+
+extension InputsRun {
+    /// Changes this process to the authorities and the proxy of some inputs, and returns why the present ones stay.
+    func route(as inputs: NodeInputs) async throws -> Failure? {
+        let head = try ClusterLayout(clusterName: inputs.boot.clusterName).head()
+        let readStore = { _ = try await store.read(head) }
+        if let refusal = try await MachineTrust(node: node).change(to: inputs.config.trustBundle, readStore: readStore)
+        {
+            return refusal
+        }
+        return await MachineProxy.change(
+            from: EgressProxy.current,
+            to: inputs.config.egressProxy,
+            use: { EgressProxy.current = $0 },
+            readStore: readStore
+        )
     }
 }

@@ -70,17 +70,27 @@ struct GenerationAdmission {
         var outcome = refusal ?? Outcome(verdict: verdict, inputs: former)
         switch verdict {
         case .proceeds: outcome.inputs = fresh
-        case .waits(let obstacle): outcome.obstacle = unapplied(because: "\(obstacle)")
+        case .waits(let obstacle):
+            outcome.inputs = await preloadingProxy()
+            outcome.obstacle = unapplied(because: "\(obstacle)")
         case .takesKeys(let obstacle):
             outcome.inputs = Fallback(to: former, earlierSymptoms: []).restored(in: fresh)
             outcome.obstacle = unapplied(because: "\(obstacle)")
         case .needsOperator:
-            outcome.inputs = former.preloadingProxy(of: fresh)
+            outcome.inputs = await preloadingProxy()
             outcome.obstacle = disruption(of: seen.offer)
         case .unprepared: break
         }
         EgressProxy.current = outcome.inputs.config.egressProxy
         return outcome
+    }
+
+    /// The former inputs with kube-proxy's next image, whose DaemonSet waits for it on every machine.
+    private func preloadingProxy() async -> NodeInputs {
+        if stage == .serving, fresh.config.assets["kube-proxy"] == nil, let image = fresh.config.images?["kube-proxy"] {
+            do { try await ImagePull(inputs: fresh, node: run.node).pull(image) } catch { Console.warn(error) }
+        }
+        return former.preloadingProxy(of: fresh)
     }
 
     private var position: GateObservation.Position {
@@ -111,7 +121,7 @@ struct GenerationAdmission {
 
     /// Gets all that the generation needs from elsewhere; `nil` if that has succeeded, or a newer one has come.
     private func prepare() async throws -> Outcome? {
-        if let refusal = await MachineProxy.change(to: fresh.config.egressProxy, reading: run.store, of: fresh.boot) {
+        if let refusal = try await run.route(as: fresh) {
             return Outcome(verdict: .unprepared, inputs: former, obstacle: refusal)
         }
         let nodeup = try await trial.upgrade.due(for: fresh.config)
@@ -180,8 +190,11 @@ extension NodeConfig {
 extension NodeInputs {
     /// The same inputs with a newer kube-proxy image, whose DaemonSet reaches a machine long before its turn does.
     func preloadingProxy(of fresh: NodeInputs) -> NodeInputs {
-        let next = "next-kube-proxy"
-        guard let image = fresh.config.assets["kube-proxy"], image != config.assets["kube-proxy"] else { return self }
+        let own = config.assets["kube-proxy"]
+        guard let image = fresh.config.assets["kube-proxy"], (image.sha256, image.image) != (own?.sha256, own?.image)
+        else { return self }
+        // One archive has one task.
+        let next = image.sha256 == own?.sha256 ? "kube-proxy" : "next-kube-proxy"
         var inputs = self
         inputs.config.assets[next] = image
         inputs.lock?.assets.removeAll { $0.name == next }

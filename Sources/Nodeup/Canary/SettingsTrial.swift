@@ -289,6 +289,12 @@ struct SettingsTrial {
             attempt.outcome.fault = .other
             return attempt
         }
+        let logins = LoginProbe(pull: ImagePull(inputs: inputs, node: node), former: fallback.restored(in: inputs))
+        do { attempt.cause = try await logins.refusal() } catch let failure as Failure { Console.warn(failure) }
+        guard attempt.cause == nil else {
+            attempt.outcome.fault = .other
+            return attempt
+        }
         await reporter.enter(.converging, "checking that kubelet and the runtime stay up")
         var check = HealthCheck(context, scope: .node)
         check.ignored = [Subject.readiness, Subject.pressure].filter(fallback.earlierSymptoms.contains)

@@ -29,6 +29,7 @@ struct JoinCommand: AsyncParsableCommand {
         let document = try JoinDocument(verifying: read(), now: Date())
         let (node, runner, boot) = (LiveNode(), SubprocessRunner(), document.boot)
         EgressProxy.current = boot.egressProxy
+        try await MachineTrust(node: node).start(with: boot.trustBundle)
         let run = JoinRun(document: document, store: try store(of: document), node: node, runner: runner, now: Date())
         let start = Command("systemctl", ["start", "--no-block", NodeupService.name])
         if document.isForLaunchedMachine, !dryRun {

@@ -26,6 +26,16 @@ extension Catalogue {
             config.network.hasExternalCNI == true ? nil : PackageResources.pod_network_yaml,
             cluster.canReturnToKops ? nil : PackageResources.kube_dns_yaml,
         ]
+        // A registry must not stand in for the signed archive, and a sealed cluster asks none.
+        let isGuarded = ImageRewrite(spec) != nil || config.assetsSealed
+        func neverPulling(_ object: JSONValue) -> JSONValue {
+            guard isGuarded, let signed = config.ofNewMachines.assets["kube-proxy"]?.image,
+                var containers = object.member(at: "spec.template.spec.containers")?.array,
+                let place = containers.firstIndex(where: { $0["image"]?.string == signed })
+            else { return object }
+            containers[place]["imagePullPolicy"] = "Never"
+            return object.overlaid(with: ["spec": ["template": ["spec": ["containers": .array(containers)]]]])
+        }
         return try zip(Self.builtInNames, texts).compactMap { name, text in
             guard let text, spec.override(of: name)?.managed != false else { return nil }
             let documents = try documents(in: text, named: name).get()
@@ -37,10 +47,11 @@ extension Catalogue {
             }
             let objects = documents.compactMap(interpolator.filled)
             let patched = try spec.override(of: name)?.customising(objects, parse: parse) ?? objects
-            var addon = Addon(
-                name: name,
-                objects: ManifestImages.rewriting(patched.flatMap(proxies.objects), by: ImageRewrite(spec))
+            let named = ManifestImages.rewriting(
+                patched.map(neverPulling).flatMap(proxies.objects),
+                by: ImageRewrite(spec)
             )
+            var addon = Addon(name: name, objects: named)
             addon.origin = .builtIn
             return addon
         }

@@ -2,7 +2,7 @@
 package import ClusterAPI
 package import Core
 
-/// The images that Kubernetes objects name: those of containers, and those in flags such as `--solver-image=`.
+/// The images that Kubernetes objects name: those of containers, of flags such as `--solver-image=`, and of pods in ConfigMaps.
 package enum ManifestImages {
     package static func all(in objects: [JSONValue]) -> Set<String> {
         var found: Set<String> = []
@@ -17,6 +17,11 @@ package enum ManifestImages {
 
     private static func mapping(_ value: JSONValue, _ change: (String) -> String) -> JSONValue {
         if let elements = value.array { return .array(elements.map { mapping($0, change) }) }
+        if let text = value.string, text.contains("\nkind: Pod\n") {
+            return .string(
+                text.replacing(#/(\bimage: *["']?)([\w./:@-]+)(["']? *\n)/#) { "\($0.1)\(change(String($0.2)))\($0.3)" }
+            )
+        }
         guard var members = value.object, value["kind"] != "CustomResourceDefinition" else { return value }
         for (name, member) in members {
             let containers = ["containers", "initContainers"].contains(name) ? member.array : nil

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 import FoundationEssentials
 
-/// A new folder for helm's files, which only the operator can read.
-struct ScratchFolder {
-    let path: String
+/// A new folder for another program's files, which only the operator can read.
+package struct ScratchFolder: Sendable {
+    package let path: String
 
-    init() throws {
+    package init() throws {
         let url = FileManager.default.temporaryDirectory.appending(path: "kopslite-chart-\(UUID())")
         try FileManager.default.createDirectory(
             at: url,
@@ -16,10 +16,10 @@ struct ScratchFolder {
     }
 
     /// Writes a file, and returns its path.
-    func write(_ bytes: [UInt8], to name: String) throws -> String {
+    package func write(_ bytes: [UInt8], to name: String) throws -> String {
         try Data(bytes).write(to: URL(filePath: "\(path)/\(name)"))
         return "\(path)/\(name)"
     }
 
-    func remove() { try? FileManager.default.removeItem(atPath: path) }
+    package func remove() { try? FileManager.default.removeItem(atPath: path) }
 }

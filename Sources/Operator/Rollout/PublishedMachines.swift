@@ -164,8 +164,11 @@ struct PublishedMachines: Sendable {
     }
 
     /// Deletes those of the machines that exist, and the reports of all of them; their Nodes and volumes stay.
-    func delete(_ names: [String]) async throws {
-        let existing = try await machines().map(\.name)
+    func delete(_ names: [String], progress: (String) -> Void) async throws {
+        let launched = try await machines()
+        let existing = launched.map(\.name)
+        let servers = launched.filter { $0.role == .controlPlane && !$0.isStopped }.map(\.name).filter(names.contains)
+        try await AuditHandover(of: name, in: repository, world).run(for: servers, progress: progress)
         let leftovers = MachineLeftovers(of: target.cluster, in: repository, world)
         for machine in names {
             if existing.contains(machine) { try await cloud.deleteMachine(machine, of: name) }

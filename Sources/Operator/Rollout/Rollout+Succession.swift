@@ -31,7 +31,11 @@ extension Rollout {
             if successors.open == 0 { successors.known.formUnion(try await watch.machines().map(\.name)) }
             try await changingCloud {
                 observer.progress("\(surging ? "detaching" : "deleting") \(name)")
-                if surging { try await published.withdraw(.detach(name)) } else { try await published.delete([name]) }
+                if surging {
+                    try await published.withdraw(.detach(name))
+                } else {
+                    try await published.delete([name], progress: observer.progress)
+                }
             }
             successors.left.insert(name)
             successors.open += 1

@@ -146,7 +146,7 @@ extension Rollout {
         try await changingCloud {
             if !old.isEmpty {
                 observer.progress("deleting \(old.joined(separator: ", "))")
-                try await published.delete(old)
+                try await published.delete(old, progress: observer.progress)
                 try await lease.change { for machine in old { $0.turns[machine]?.step = .launching } }
             }
             observer.progress("launching \(new.joined(separator: ", "))")

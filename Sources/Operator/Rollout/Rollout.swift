@@ -104,8 +104,11 @@ package final class Rollout {
             for machine in machines {
                 let architecture = nodes[machine.name]?.member(at: "status.nodeInfo.architecture")?.string ?? ""
                 var config = published.target.configs[machine.group]?.narrowed(to: Architecture(named: architecture))
-                // It only obeys the digest that it computes itself, and knows nothing of this member.
-                if machine.hasEarlierNodeup { config?.enforcesPolicies = nil }
+                // It only obeys the digest that it computes itself, and knows nothing of these members.
+                if machine.hasEarlierNodeup {
+                    config?.enforcesPolicies = nil
+                    config?.trustBundle = nil
+                }
                 let settings = isHeld(machine) ? try config.map { try TrialSettings($0).digest } : nil
                 try await drain.hold(machine.name, node: nodes[machine.name], settings: settings, of: watch.generation)
             }
@@ -227,7 +230,7 @@ package final class Rollout {
         guard !machines.isEmpty else { return }
         try await lease.change { $0.leaving = machines }
         observer.progress("deleting \(machines.joined(separator: ", "))")
-        try await changingCloud { try await published.delete(machines) }
+        try await changingCloud { try await published.delete(machines, progress: observer.progress) }
         successors.left.formUnion(machines)
         try await dismiss(machines)
     }

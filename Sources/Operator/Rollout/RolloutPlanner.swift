@@ -82,7 +82,11 @@ package struct RolloutPlanner {
             groups: groups.filter(isFirst) + groups.filter { !isFirst($0) },
             unfinished: record?.state,
             outdatedAgents: OutdatedAgents(among: launched.map(\.name), of: target.cluster.name, on: board),
-            warnings: packaged(among: groups) + spared + costlyWhileParked(among: groups),
+            warnings: packaged(among: groups) + spared + costlyWhileParked(among: groups)
+                + AuditHandover.warnings(
+                    about: groups.flatMap(\.machines).filter { $0.cost == .replace }.map(\.name),
+                    on: board
+                ),
             markings: try pendingMarks.lines(about: launched)
         )
     }

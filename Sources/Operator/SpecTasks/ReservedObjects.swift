@@ -24,7 +24,7 @@ struct ReservedObjects {
             NodePaths.kubeletKubeconfig, NodePaths.kubeletBootstrapKubeconfig, NodePaths.kubeadmKubeletConfiguration,
             NodePaths.kubeadmKubeletFlags, NodePaths.rootKubeconfig, NodePaths.rootLogin, NodePaths.containerdRelease,
             NodePaths.credentialProviders, JoinCertificateTask.path, PodResolver.path, NetworkdBuilder.path,
-            CNIConfiguration.path,
+            CNIConfiguration.path, NodePaths.installedTrustBundle,
         ] + NodePaths.systemSettings
         + ["ctr", "kubeadm", "kubectl", "kubelet", "nodeup", "protokube", "runc"].map {
             NodePaths.binaries.appending($0 as String)

@@ -25,6 +25,8 @@ struct AddonSource: Sendable {
         var created: String?
         /// The minor release that all API servers have to reach before kube-proxy follows; `nil` if it does not wait.
         var awaitedMinor: Int?
+        /// The images that kube-proxy changes to once the nodes have them; `nil` if it does not wait.
+        var awaitedImages: ProxyImages?
         /// The generation's minor release; `nil` in the copy of an older release.
         var minor: Int?
         /// `nil` means no.
@@ -37,11 +39,15 @@ struct AddonSource: Sendable {
             Addon.Origin.split(key).origin == .builtIn || index?.addons[key]?.isRequired == true
         }
 
+        var proxyImages: ProxyImages {
+            ProxyImages(in: addons.first { $0.name == Component.proxy.rawValue }?.objects ?? [])
+        }
+
         /// Keeps the former kube-proxy, or leaves that to the machines that know it.
         mutating func holdProxy(until minor: Int, as former: Set?) {
             let name = Component.proxy.rawValue
             guard let place = addons.firstIndex(where: { $0.name == name }) else { return }
-            awaitedMinor = minor
+            (awaitedMinor, awaitedImages) = (minor, proxyImages)
             addons.replaceSubrange(place...place, with: former?.addons.filter { $0.name == name } ?? [])
         }
 
@@ -77,6 +83,8 @@ struct AddonSource: Sendable {
 
     let nodeState: NodeState
     let clusterState: ClusterState
+    /// Where the nodes say which images they have.
+    var cluster: (any TrialCluster)?
 
     /// The current add-ons, and the failure if the store could not be read.
     ///
@@ -91,7 +99,9 @@ struct AddonSource: Sendable {
         do {
             let generation = try await clusterState.generation(after: Self.newer(inputs.followed, cached?.followed))
             if let cached, cached.followed == generation.followed, cached.index != nil {
-                guard let awaited = cached.awaitedMinor, try await isServed(awaited) else { return (cached, nil) }
+                guard let awaited = cached.awaitedMinor, try await isServed(awaited),
+                    await has(cached.awaitedImages, after: cached)
+                else { return (cached, nil) }
             }
             let config = try await config(of: generation, group: inputs.config.instanceGroup)
             if let cached, config.network.apiAddress != inputs.config.network.apiAddress { return (cached, nil) }
@@ -99,8 +109,10 @@ struct AddonSource: Sendable {
             set.minor = config.minor
             // It would reach every node at once. Only a change of the minor costs a look at the other servers.
             let isSettled = cached?.minor == config.minor && cached?.awaitedMinor == nil
-            if !isSettled, let minor = config.minor, try await !isServed(minor) {
-                set.holdProxy(until: minor, as: cached)
+            if let minor = config.minor {
+                let isEarly = isSettled ? false : try await !isServed(minor)
+                let mayFollow = isEarly ? false : await has(set.proxyImages, after: cached)
+                if !mayFollow { set.holdProxy(until: minor, as: cached) }
             }
             try await writeCache(set)
             return (set, nil)
@@ -114,6 +126,13 @@ struct AddonSource: Sendable {
     /// Whether no API server says that it is behind a minor release.
     private func isServed(_ minor: Int) async throws -> Bool {
         try await clusterState.servedMinors().allSatisfy { $0 >= minor }
+    }
+
+    /// Whether the nodes have been seen to have kube-proxy's next images; without one, its old pod would go for nothing.
+    private func has(_ images: ProxyImages?, after former: Set?) async -> Bool {
+        guard let images, let former, let cluster else { return true }
+        // The next step reports an API server that does not answer.
+        do { return try await images.canReplace(former.proxyImages, in: cluster) } catch { return false }
     }
 
     /// The sealed secrets and the certificate authority that nodeup has acquired.

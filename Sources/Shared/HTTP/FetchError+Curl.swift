@@ -48,7 +48,11 @@ extension FetchError {
         case CURLE_PEER_FAILED_VERIFICATION where verification == certificateNotYetValid:
             return make(.transient, "tls-not-yet-valid", hint: "check this machine's clock")
         case CURLE_PEER_FAILED_VERIFICATION:
-            return make(.permanent, "tls-untrusted", hint: "trust the CA that issued the server's certificate")
+            let places = "kopslite reads SSL_CERT_FILE, and machines read spec.additionalTrustBundle"
+            let hint = "trust the CA that issued the server's certificate"
+            return make(.permanent, "tls-untrusted", hint: request.identity == nil ? "\(hint): \(places)" : hint)
+        case CURLE_SSL_CACERT_BADFILE where request.identity == nil:
+            return make(.permanent, "tls-identity-invalid", hint: "name a file of PEM certificates in SSL_CERT_FILE")
         case CURLE_SSL_CERTPROBLEM, CURLE_SSL_CACERT_BADFILE:
             return make(.permanent, "tls-identity-invalid", hint: "replace the client certificate and key")
         case CURLE_OUT_OF_MEMORY: return make(.transient, "out-of-memory", hint: "free memory (free -m)")

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+import Synchronization
 public import SystemPackage
 
 /// An HTTP client that can also copy `file://` URLs; see ``CurlClient``.
@@ -100,6 +101,8 @@ public struct HTTPRequest: Sendable {
     public var address: String?
     /// Whether it never goes to a proxy; that also holds for any request with an ``address`` or a client certificate.
     public var isDirect = false
+    /// The Unix socket of a gRPC server, which is spoken to in HTTP/2 without TLS.
+    package var socket: String?
 
     /// Creates a request from its parts.
     public init(
@@ -139,6 +142,14 @@ public struct TLSIdentity: Sendable, CustomStringConvertible {
     package var skipsVerification = false
     /// Whether the system's CAs take the place of the ``authorities``.
     package var usesSystemAuthorities = false
+
+    private static let chosen = Mutex<String?>(nil)
+
+    /// The CAs that this process has in place of the system's, in PEM.
+    package static var processAuthorities: String? {
+        get { chosen.withLock { $0 } }
+        set { chosen.withLock { $0 = newValue } }
+    }
 
     /// Creates an identity from its parts.
     public init(authorities: String, certificate: String? = nil, privateKey: String? = nil) {

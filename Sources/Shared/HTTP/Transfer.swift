@@ -102,9 +102,13 @@ final class Transfer {
     /// Only HTTP/1.1 can switch protocols; what the server sends after that is the body, until it closes the connection.
     private func configureVersion(_ request: HTTPRequest) throws(FetchError) {
         let upgrades = request.headers.contains { $0.name.lowercased() == "upgrade" }
-        let version = upgrades ? CURL_HTTP_VERSION_1_1 : CURL_HTTP_VERSION_2TLS
+        var version = upgrades ? CURL_HTTP_VERSION_1_1 : CURL_HTTP_VERSION_2TLS
+        if let socket = request.socket {
+            version = CURL_HTTP_VERSION_2_PRIOR_KNOWLEDGE
+            try check(ccurl_set_string(easy, CURLOPT_UNIX_SOCKET_PATH, socket), "socket")
+        }
         try check(ccurl_set_long(easy, CURLOPT_HTTP_VERSION, Int(version)), "HTTP version")
-        guard upgrades else { return }
+        guard upgrades || request.socket != nil else { return }
         try check(ccurl_set_long(easy, CURLOPT_FRESH_CONNECT, 1), "connection")
         try check(ccurl_set_long(easy, CURLOPT_FORBID_REUSE, 1), "connection")
     }
@@ -166,16 +170,18 @@ final class Transfer {
     }
 
     private func configureTLS(_ identity: TLSIdentity?) throws(FetchError) {
-        guard let identity else { return }
-        if identity.skipsVerification {
+        let own = identity?.usesSystemAuthorities == false ? identity?.authorities : nil
+        if identity?.skipsVerification == true {
             try check(ccurl_set_long(easy, CURLOPT_SSL_VERIFYPEER, 0), "authorities")
             try check(ccurl_set_long(easy, CURLOPT_SSL_VERIFYHOST, 0), "authorities")
-        } else if !identity.usesSystemAuthorities {
+        } else if let authorities = own ?? TLSIdentity.processAuthorities {
             // The blob replaces the system's bundle but not its directory, which must be disabled too.
             try check(ccurl_set_string(easy, CURLOPT_CAPATH, nil), "authorities")
-            try set(CURLOPT_CAINFO_BLOB, identity.authorities, "authorities")
+            try set(CURLOPT_CAINFO_BLOB, authorities, "authorities")
+        } else if let file = getenv("SSL_CERT_FILE").map({ String(cString: $0) }), !file.isEmpty {
+            try check(ccurl_set_string(easy, CURLOPT_CAINFO, file), "authorities")
         }
-        guard let certificate = identity.certificate, let privateKey = identity.privateKey else { return }
+        guard let certificate = identity?.certificate, let privateKey = identity?.privateKey else { return }
         try check(ccurl_set_string(easy, CURLOPT_SSLCERTTYPE, "PEM"), "client certificate")
         try check(ccurl_set_string(easy, CURLOPT_SSLKEYTYPE, "PEM"), "client key")
         try set(CURLOPT_SSLCERT_BLOB, certificate, "client certificate")

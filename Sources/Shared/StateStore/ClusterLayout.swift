@@ -39,6 +39,8 @@ public import NodeAPI
 /// <cluster>/etcd/<main|events>/backups/<name>/meta.json                     written last: completes the backup
 /// <cluster>/etcd/<main|events>/backups/<name>/proof.json                    the result of a trial restore
 /// <cluster>/etcd/recovery/backups/<generation>-<time>                       the specs and keys, sealed to the operators
+/// <cluster>/etcd/audit/backups/segments/<name>                              a sealed piece of an API server's audit log
+/// <cluster>/etcd/audit/backups/requests/<machine>                           asks for the rest of that log
 /// <cluster>/private/admin/tokens/<machine>.json                             the digest of its token for a served store
 /// <cluster>/etcd/recovery/receipt.json                                      names the copy that an operator has written
 /// ```
@@ -196,6 +198,10 @@ public struct ClusterLayout: Sendable, Equatable {
     }
     /// The sealed copies of the specs and keys, where control planes may read, write and delete large objects.
     package func recoveryCopies() throws(StoreError) -> StoreKey { try backups(of: "recovery") }
+    /// The pieces of the audit log, at such a place too.
+    package func auditSegments() throws(StoreError) -> StoreKey { try key("etcd", "audit", "backups", "segments") }
+    /// The requests for a copy of that log.
+    package func auditRequests() throws(StoreError) -> StoreKey { try key("etcd", "audit", "backups", "requests") }
     /// The digest of a machine's token for a store that kopslite has set up.
     package func token(of machine: String) throws(StoreError) -> StoreKey {
         try key("private", "admin", "tokens", "\(machine).json")

@@ -11,7 +11,7 @@ struct GetCommand: ParsableCommand {
         abstract: "Show clusters and their resources.",
         subcommands: [
             GetClusters.self, GetInstanceGroups.self, GetAll.self, GetAssets.self, GetKeypairs.self, GetSecrets.self,
-            GetTimings.self,
+            GetTimings.self, GetAuditLog.self,
             GetDrift.self, GetEndpoints.self, GetAddons.self, GetInstances.self, GetMachineDeployments.self,
             GetMachineSets.self,
             GetMachines.self,

@@ -85,6 +85,8 @@ struct DeleteInstanceCommand: ContextCommand {
                         isCordoned: found?.isStopped == false && !draining.cloudonly
                     )
                 }
+                try await AuditHandover(of: cluster, in: repository, context.world)
+                    .run(for: found?.isStopped == false ? [machine] : [], progress: context.console.note)
                 // etcd may have lost another member meanwhile.
                 return try await checked(among: cloud.inventory(of: cluster).machines).apply(in: cloud)
             }

@@ -81,6 +81,10 @@ enum Declare {
         )
         // kubelet removes unused images when the disk fills, and an imported one may be in no registry.
         task.isPinned = context.config.containerRuntime == .containerd
+        // An archive can name its image neither by a digest, nor as the cluster's registry does.
+        if task.isPinned, let image = asset.image, name.contains("/") || image.contains("kube-proxy:") {
+            task.alias = ImageName(image).text
+        }
         task.lane = lane
         return task
     }

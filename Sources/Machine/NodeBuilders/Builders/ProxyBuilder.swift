@@ -22,10 +22,12 @@ struct ProxyBuilder: NodeBuilder {
         return files
     }
 
-    /// The tasks with every package after the files: apt needs its own, and the runtime's package starts its service.
+    /// The tasks with every package after these files and the authorities: apt needs them, and a package starts the runtime.
     static func ordering(_ tasks: [any NodeTask], in context: NodeContext) -> [any NodeTask] {
-        guard context.config.egressProxy != nil else { return tasks }
-        let files: [TaskID] = [.file(NodePaths.aptProxy), .file(dropIn(of: context.runtimeService))]
+        var files: [TaskID] = context.config.trustBundle == nil ? [] : [.service(TrustBuilder.service)]
+        if context.config.egressProxy != nil {
+            files += [.file(NodePaths.aptProxy), .file(dropIn(of: context.runtimeService))]
+        }
         return tasks.map { task -> any NodeTask in
             guard var install = task as? PackageTask else { return task }
             install.after += files

@@ -73,7 +73,10 @@ struct RuntimeBuilder: NodeBuilder {
     private func containerd(_ context: NodeContext) throws -> [any NodeTask] {
         let spec = context.config.containerd ?? ContainerdSpec()
         let isImported = context.config.assets.values.contains { $0.image == context.sandboxImage }
-        let login = (isImported ? nil : context.registryLogin)?.containerdSettings(for: context.sandboxImage) ?? [:]
+        let sandbox = isImported ? nil : context.sandboxImage
+        let login =
+            context.registryLogin?.containerdSettings(sandbox: sandbox, hasMirrors: !spec.registryMirrors.isEmpty)
+            ?? [:]
         let configuration = ContainerdConfig(
             sandboxImage: context.sandboxImage,
             usesSystemdCgroups: context.usesSystemdCgroups,
@@ -87,20 +90,23 @@ struct RuntimeBuilder: NodeBuilder {
             try Self.packages(context),
             service: "containerd.service",
             configuration: own ?? Declare.file(Self.containerdConfiguration, text: configuration.text),
-            others: mirrors(spec.registryMirrors) + release.tasks,
+            others: mirrors(spec.registryMirrors, areLast: context.config.endsAtMirrors == true) + release.tasks,
             unitFile: release.unitFile,
             after: context.config.tasks(.beforeRuntime)
         )
     }
 
     /// Each registry's directory is declared so that it is removed with its file: an empty one would hide `_default`.
-    private func mirrors(_ registries: [String: [String]]) -> [any NodeTask] {
+    private func mirrors(_ registries: [String: [String]], areLast: Bool) -> [any NodeTask] {
         registries.sorted { $0.key < $1.key }.flatMap { registry, urls -> [any NodeTask] in
             let name: String = registry == "*" ? "_default" : registry
             let directory = NodePaths.registryHosts.appending(name)
             return [
                 Declare.directory(directory, mode: 0o755),
-                Declare.file(directory.appending("hosts.toml"), text: ContainerdConfig.hosts(mirrors: urls)),
+                Declare.file(
+                    directory.appending("hosts.toml"),
+                    text: ContainerdConfig.hosts(mirrors: urls, areLast: areLast)
+                ),
             ]
         }
     }

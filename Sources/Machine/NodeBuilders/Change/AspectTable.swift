@@ -88,7 +88,7 @@ extension Aspect {
         setting("runc", .asset("runc"), named: "the release of runc"),
         setting("sandbox-image", sandboxImage, named: "the sandbox image"),
         Aspect("registries", .field(\.cloudRegistries), .restart, "kubelet's access to registries changes").tried,
-        Aspect("images", .field(\.images), .restart, Reasons.pods).guarded(by: .pods),
+        Aspect("images", .field(\.images).on(.controlPlane), .restart, Reasons.pods).guarded(by: .pods),
         Aspect("pod-variables", .controlPlane(\.variables), .restart, Reasons.pods).guarded(by: .pods),
         Aspect("token-webhook", .controlPlane(\.tokenWebhook), .restart, Reasons.pods).guarded(by: .pods),
         Aspect(
@@ -99,6 +99,7 @@ extension Aspect {
         )
         .guarded(by: .pods),
         Aspect("proxy", .field(\.egressProxy), .restart, "its proxy changes").tried,
+        Aspect("trust", .field(\.trustBundle), .restart, "its additionalTrustBundle changes").tried,
         // Only the sealed secret can be compared, and that also differs when it is sealed again for a new reader.
         Aspect("login", login, .restart, "the secret dockerconfig is written anew").tried,
         Aspect("kernel-defaults", ConfigPart(\.overridesKernelDefaults), .restart, "a sysctl of kubelet's changes")
@@ -133,6 +134,8 @@ extension Aspect {
         Aspect("policies", .field(\.enforcesPolicies), .reload).tried,
         Aspect("files", machineFiles, .reload).tried,
         Aspect("mirrors", .field(\.containerd), .reload).goingBack,
+        Aspect("last-mirrors", .field(\.endsAtMirrors), .reload).goingBack,
+        Aspect("all-images", .field(\.images), .reload),
         Aspect("time", .field(\.timeServers), .reload),
         Aspect("updates", .field(\.updatePolicy), .reload),
         // kube-proxy is an add-on, which Kubernetes rolls out itself.

@@ -39,6 +39,7 @@ struct FileReaders: Sendable, Equatable {
             "/etc/docker/daemon.json": FileReaders(once: [.runtime]),
             RuntimeBuilder.limits(of: "containerd.service"): FileReaders(once: [.runtime]),
             RuntimeBuilder.limits(of: "docker.service"): FileReaders(once: [.runtime]),
+            TrustBuilder.path: FileReaders(again: [.onDemand]),
             "/etc/hosts": FileReaders(again: [.onDemand]),
             NetworkdBuilder.path: FileReaders(again: [.onDemand]),
             RuntimeRelease.dropIn: FileReaders(once: [.runtime]),
@@ -87,7 +88,7 @@ struct FileReaders: Sendable, Equatable {
             ),
             (manager, ["client"], FileReaders(again: [.controllerManager])),
             (scheduler, ["client"], FileReaders(again: [.scheduler])),
-            (NodePaths.adminPKI, ["admin"], FileReaders(again: [.protokube, .onDemand])),
+            (NodePaths.adminPKI, ["admin", "root"], FileReaders(again: [.protokube, .onDemand])),
             // kubelet renews this certificate by itself, so a new one from nodeup only matters when kubelet restarts.
             (NodePaths.kubeletPKI, ["client"], FileReaders(once: [.kubelet])),
         ]

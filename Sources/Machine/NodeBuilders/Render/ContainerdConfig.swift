@@ -27,15 +27,16 @@ struct ContainerdConfig: Sendable {
         return TOML.document(values.merging(declared) { $1 })
     }
 
-    /// The text of a `hosts.toml`: containerd tries the mirrors in order, and then the registry itself.
+    /// The text of a `hosts.toml`: containerd tries the mirrors in order, and then the `server`.
     ///
-    /// - Source: containerd `docs/hosts.md`. As in kops, a URL's path replaces `/v2`.
-    static func hosts(mirrors: [String]) -> String {
-        let tables: [String] = mirrors.map { url in
-            let hasPath = url.split(separator: "/").count > 2
-            let table = "[host.\(TOML.quoted(url))]\n  capabilities = [\"pull\", \"resolve\"]\n"
-            return hasPath ? table + "  override_path = true\n" : table
+    /// - Source: containerd `docs/hosts.md`. As in kops, a URL's path replaces `/v2`. Without a `server`, that is the registry itself.
+    static func hosts(mirrors: [String], areLast: Bool = false) -> String {
+        func settings(of url: String) -> String {
+            "  capabilities = [\"pull\", \"resolve\"]\n"
+                + (url.split(separator: "/").count > 2 ? "  override_path = true\n" : "")
         }
-        return tables.joined(separator: "\n")
+        // containerd 1.6 refuses a file without any table, so the last mirror is there twice.
+        let server = mirrors.suffix(areLast ? 1 : 0).map { "server = \(TOML.quoted($0))\n" + settings(of: $0) }
+        return (server + mirrors.map { "[host.\(TOML.quoted($0))]\n" + settings(of: $0) }).joined(separator: "\n")
     }
 }

@@ -58,6 +58,10 @@ struct ImageStore: Sendable {
         return found.sorted()
     }
 
+    func tag(_ identifier: String, as name: String) async throws {
+        _ = try await run((runtime == .docker ? ["tag"] : ["images", "tag", "--force"]) + [identifier, name])
+    }
+
     /// Keeps kubelet from removing an image as unused; containerd knows the label from 1.6.22 and 1.7.3 on.
     ///
     /// docker has no such mark, and a kubelet that uses it spares the sandbox image by name.

@@ -22,6 +22,10 @@ package struct AssetSource: Sendable, Equatable {
 
     /// The registry that has a copy of every image, and the one that passes requests on to the images' own.
     package var containerRegistry, containerProxy: String?
+    /// Whether a registry is asked itself when its mirrors fail; `nil` for what is published.
+    package var registryFallback: Bool?
+    /// The public keys of those who make the site's bundles.
+    package var bundleKeys: [String] = []
 
     package init(fileRepository: String? = nil) { self.fileRepository = fileRepository }
 }
@@ -33,6 +37,8 @@ extension AssetSource: SpecObject {
         fields.field("fileRepository", &fileRepository)
         fields.field("mirrors", &mirrors)
         fields.field("sealed", &sealed)
+        fields.field("bundleKeys", &bundleKeys)
+        fields.field("registryFallback", &registryFallback)
         fields.field("containerProxy", &containerProxy)
         fields.field("containerRegistry", &containerRegistry)
     }

@@ -13,6 +13,8 @@ package struct ClusterSpec: Sendable, Equatable {
     package var addonOverrides: [AddonOverride] = []
     /// The fields that switch on add-ons of the catalogue.
     package var addonSettings = CloudSettings()
+    /// The certificates that machines trust besides the system's, in PEM.
+    package var additionalTrustBundle: String?
     package var api: APIAccess?
     package var assets: AssetSource?
     package var authorization: Authorization?
@@ -92,6 +94,7 @@ package struct ClusterSpec: Sendable, Equatable {
 extension ClusterSpec: SpecObject {
     package mutating func walk(_ fields: inout FieldWalker) {
         fields.field("additionalSans", &additionalSans)
+        fields.field("additionalTrustBundle", &additionalTrustBundle)
         fields.field("addonOverrides", &addonOverrides)
         addonSettings.walk(&fields, names: Schema.addonSettings)
         if addonSettings.part("authentication")?.values["kopeio"] != nil {

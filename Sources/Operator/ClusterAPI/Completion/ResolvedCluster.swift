@@ -33,6 +33,8 @@ package struct ResolvedCluster: Sendable, Equatable {
     package var addonNeeds: [AddonNeeds] = []
     /// The architectures of each group, by its name, where more is known of them than the specs say.
     package var foundArchitectures: [String: [Architecture]] = [:]
+    /// Whether its machines have so far pulled the images of the control plane and of kube-proxy.
+    package var hasUnsignedImages = false
     /// By instance group, the digests under which earlier releases have launched machines, by today's for the same settings.
     package var launchAliases: [String: [String: String]] = [:]
     /// What the cluster has where its spec is silent, which only an update knows.

@@ -29,6 +29,8 @@ package struct ArchitectureSurvey {
     /// The cluster with the result.
     package var surveyed: ResolvedCluster {
         var result = cluster
+        result.hasUnsignedImages =
+            inForce?.nodes.values.contains { $0.ofNewMachines.assets["kube-proxy"] == nil } == true
         for group in cluster.groups where result.foundArchitectures[group.metadata.name] == nil {
             let published = inForce?.nodes[group.metadata.name]?.publishedArchitectures ?? []
             let running = running(in: group, among: published)

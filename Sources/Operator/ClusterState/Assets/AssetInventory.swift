@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import Assets
+package import Assets
 package import ClusterAPI
 package import Core
 import Foundation
@@ -10,10 +10,15 @@ import StateStore
 package struct AssetInventory {
     let cluster: ResolvedCluster
     let world: any World
+    /// Whether the images of the control plane and of kube-proxy may come from the cluster's registry, unsigned.
+    private var mayPull: Bool
 
     package init(cluster: ResolvedCluster, world: any World) {
         self.cluster = cluster
         self.world = world
+        let hasPulled = cluster.hasUnsignedImages || cluster.takeover != nil || cluster.heritage != nil
+        // docker cannot give an archive's image the registry's name.
+        mayPull = ImageRewrite(cluster.cluster.spec) != nil && (hasPulled || cluster.containerRuntime == .docker)
     }
 
     /// The cluster annotation with the images to load on every worker, comma-separated.
@@ -24,14 +29,21 @@ package struct AssetInventory {
     /// The lock file, sorted by name and without duplicates.
     ///
     /// - Throws: ``Failure``  `asset-unknown`, `image-not-in-repository`, `lock-damaged`.
-    package func lock() async throws -> AssetLock {
+    package func lock() async throws -> AssetLock { try await lock(from: resolver()) }
+
+    /// Reads the file repository's own list.
+    package func resolver() async throws -> AssetResolver {
         let source = repository()
-        let resolver = try await AssetResolver(base: source.base, mirrors: source.mirrors, http: world.downloads)
-        return try await lock(from: resolver)
+        return try await AssetResolver(base: source.base, mirrors: source.mirrors, http: world.downloads)
     }
 
-    /// The same with the answers of a resolver.
-    func lock(from source: AssetResolver) async throws -> AssetLock {
+    /// The lock file with the answers of a resolver.
+    package func lock(from source: AssetResolver) async throws -> AssetLock {
+        if mayPull, cluster.containerRuntime == .containerd, try await hasArchives(in: source) {
+            var signed = self
+            signed.mayPull = false
+            return try await signed.lock(from: source)
+        }
         var resolver = source
         var all: [AssetLock.Entry] = []
         for architecture in cluster.architectures {
@@ -51,6 +63,30 @@ package struct AssetInventory {
         return AssetLock(assets: all.sorted { $0.name < $1.name })
     }
 
+    /// Whether the archives of the components' images have been seen; an outage changes nothing about a cluster.
+    private func hasArchives(in resolver: AssetResolver) async throws -> Bool {
+        do {
+            for request in try archives() where try await resolver.resolve(request) == nil { return false }
+            return true
+        } catch is Failure {
+            return false
+        }
+    }
+
+    private func archives() throws -> [AssetResolver.Request] {
+        try cluster.architectures.flatMap(files).filter { $0.image != nil }
+    }
+
+    /// What a plan says if a lock lacks those archives.
+    package func unsignedImageWarnings(in lock: AssetLock) throws -> [String] {
+        let missing = Set(try archives().map(\.path)).subtracting(lock.assets.map(\.path)).sorted()
+        guard !missing.isEmpty, cluster.containerRuntime == .containerd else { return [] }
+        return [
+            "the control plane and kube-proxy run whatever the registry has under their tags; to get them signed, copy these files,"
+                + " each with its .sha256, from \(AssetCatalogue.releaseSite) to the file repository: \(missing.joined(separator: ", "))"
+        ]
+    }
+
     /// The files of the resolver's architecture, under their plain names.
     private func entries(from resolver: AssetResolver) async throws -> [AssetLock.Entry] {
         let architecture = resolver.architecture
@@ -59,11 +95,17 @@ package struct AssetInventory {
             requests(for: architecture),
             isSealed: cluster.cluster.spec.assets?.sealed == true
         ) { try installed($0, for: architecture) }
+        let rewrite = ImageRewrite(cluster.cluster.spec)
+        // Its DaemonSet keeps the name by which policies and running nodes know it.
+        if let rewrite {
+            let name = try KubernetesRelease(cluster.servedVersion.description).image(of: "kube-proxy")
+            entries["kube-proxy"]?.image = rewrite.applied(to: name)
+        }
         for role in roles {
             let required = catalogue.requests(for: role)
             // If a name occurs twice, a required file takes precedence over an optional image.
             let images =
-                try resolver.lockedImages(catalogue.pullsImages ? [] : AssetCatalogue.optionalImages)
+                try resolver.lockedImages(rewrite == nil ? AssetCatalogue.optionalImages : [])
                 + resolver.images(carrying: preloaded(on: role))
             for image in images where entries[image.name] == nil { entries[image.name] = image }
             for name in Set(required.map(\.name) + images.map(\.name)) { entries[name]?.roles.append(role) }
@@ -82,6 +124,11 @@ package struct AssetInventory {
 
     /// The files that the cluster requires; the others are images that the repository names.
     func requests(for architecture: Architecture) throws -> [AssetResolver.Request] {
+        try files(for: architecture).filter { $0.image == nil || !mayPull }
+    }
+
+    /// The same with the archives that it can do without.
+    func files(for architecture: Architecture) throws -> [AssetResolver.Request] {
         let catalogue = try self.catalogue(for: architecture)
         let runtimes = try cluster.groups(on: architecture).flatMap {
             try RuntimeDownloads(of: cluster).runtimeFiles(of: $0, on: architecture).values
@@ -140,7 +187,6 @@ package struct AssetInventory {
         }
         catalogue.architecture = architecture
         catalogue.bootstrapper = cluster.bootstrapper
-        catalogue.pullsImages = ImageRewrite(cluster.cluster.spec) != nil
         return catalogue
     }
 
@@ -184,11 +230,18 @@ extension Architecture {
     }
 }
 
+extension AssetLock.Entry {
+    /// Whether it is the archive of an image that a bundle has fetched from its registry.
+    package var isBundledImage: Bool { path.hasPrefix(AssetCatalogue.bundledImages) }
+    /// Whether it is an image that the repository itself has chosen for a purpose.
+    var isOptional: Bool { AssetCatalogue.optionalImages.contains(plainName) && !isBundledImage }
+}
+
 extension AssetLock {
     /// The images whose archive the repository has for one architecture, each with the other one, which has to pull it.
     package var missingArchives: [(image: String, architecture: Architecture)] {
         let used = Set(assets.map(\.architecture))
-        return assets.filter { AssetCatalogue.optionalImages.contains($0.plainName) }.flatMap { found in
+        return assets.filter { $0.isOptional || $0.isBundledImage }.flatMap { found in
             used.filter { entry(named: found.plainName, on: $0) == nil }.map { (found.image ?? "", $0) }
         }
     }

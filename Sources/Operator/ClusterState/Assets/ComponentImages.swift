@@ -26,8 +26,9 @@ package struct ComponentImages {
             try KubernetesRelease(cluster.kubernetesVersion.description)
         )
         var images = ["pause": nodes.pauseImage]
+        if !cluster.cluster.spec.omitsKubeProxy { images["kube-proxy"] = nodes.image(of: "kube-proxy") }
         if group.spec.role.role == .controlPlane {
-            for name in ["kube-dns", Component.proxy.rawValue] { images[name] = nodes.image(of: name) }
+            images["kube-dns"] = nodes.image(of: "kube-dns")
             for component in [Component.apiServer, .controllerManager, .scheduler] {
                 images[component.rawValue] = controlPlane.image(of: component.rawValue)
             }
@@ -35,10 +36,10 @@ package struct ComponentImages {
         return images.merging(statedImages(of: group)) { $1 }
     }
 
-    /// The images that a group's machines use instead of the release's own, by component.
-    package func images(of group: InstanceGroup) throws -> [String: String] {
+    /// The images that a group's machines use instead of the release's own, by component, given the names of their files.
+    package func images(of group: InstanceGroup, besides archives: Set<String>) throws -> [String: String] {
         if let rewrite = ImageRewrite(cluster.cluster.spec) {
-            return try originalImages(of: group).mapValues(rewrite.applied)
+            return try originalImages(of: group).filter { !archives.contains($0.key) }.mapValues(rewrite.applied)
         }
         // Machines know that field by themselves.
         return statedImages(of: group).filter {

@@ -13,6 +13,10 @@ package struct DigestCheck {
     /// Where they were found.
     let inventory: AssetInventory
     let commands: UpdateCommands
+    /// The files that the CLI has read, and that are new to the cluster.
+    package var addonFiles: [AssetLock.Entry] = []
+    /// Whether the new files of a bundle are read, which a command that copies them does anyway.
+    package var readsBundle = true
 
     package init(lock: AssetLock, inventory: AssetInventory, commands: UpdateCommands) {
         self.lock = lock
@@ -51,19 +55,23 @@ package struct DigestCheck {
             locks = try await self.locks(in: { try await reader.history(limit: 100) })
         }
         let published = locks.first ?? []
-        let earlier = locks.dropFirst().joined().filter { !AssetCatalogue.optionalImages.contains($0.plainName) }
+        let earlier = locks.dropFirst().joined().filter { !$0.isOptional }
         // With a registry of its own, a cluster no longer looks for images among the files.
         let gone = (ImageRewrite(inventory.cluster.cluster.spec) == nil ? published : []).filter { old in
-            AssetCatalogue.optionalImages.contains(old.plainName) && !lock.assets.contains { $0.name == old.name }
+            old.isOptional && !lock.assets.contains { $0.name == old.name }
                 && lock.assets.contains { $0.architecture == old.architecture }
         }
         let used = published + earlier
         var reasons: [String] = []
         var new: [AssetLock.Entry] = []
-        for entry in lock.assets {
+        let bundle = BundleCheck(of: inventory)
+        let bundled = lock.assets.filter { entry in bundle.covers(entry) && !used.contains(where: entry.isSameFile) }
+        if readsBundle { try await bundle.requireContents(of: bundled) }
+        reasons += try await bundle.objections(to: bundled + (bundle.keys.isEmpty ? [] : addonFiles))
+        for entry in lock.assets where !bundled.contains(entry) {
             // The optional images come with their architecture, like those of a new cluster.
             let isExpected =
-                AssetCatalogue.optionalImages.contains(entry.plainName)
+                entry.isOptional
                 && !published.contains { $0.architecture == entry.architecture }
             let peers = used.filter { $0.architecture == entry.architecture }
             if !isExpected, let reason = change(to: entry, since: peers) {
@@ -88,14 +96,16 @@ package struct DigestCheck {
 
     private func change(to new: AssetLock.Entry, since published: [AssetLock.Entry]) -> String? {
         // The repository itself chooses the paths of images, and whether it has the optional ones.
-        let isOptional = AssetCatalogue.optionalImages.contains(new.plainName)
+        let isOptional = new.isOptional
         let old = published.first { old in
             isOptional ? old.name == new.name : old.path == new.path || new.image != nil && old.image == new.image
         }
         guard let old else {
             return isOptional ? "\(new.path) is new in the file repository: its SHA-256 is \(new.sha256)" : nil
         }
-        guard old.sha256 != new.sha256 || old.image != new.image else {
+        // The cluster chooses the names of those.
+        let isNamedHere = new.isBundledImage || new.plainName == "kube-proxy"
+        guard old.sha256 != new.sha256 || old.image != new.image && !isNamedHere else {
             // Machines would refuse the genuine file, from any source.
             guard let size = new.size, size != old.size ?? size else { return nil }
             return "\(new.path) has the same SHA-256 as before in the file repository, but another size"
@@ -107,6 +117,8 @@ package struct DigestCheck {
 extension AssetLock.Entry {
     /// Whether both are the same bytes for the same purpose; a repository chooses the paths of images.
     fileprivate func isSameFile(as other: AssetLock.Entry) -> Bool {
-        name == other.name && sha256 == other.sha256 && image == other.image && (image != nil || path == other.path)
+        guard sha256 == other.sha256 else { return false }
+        if isBundledImage || plainName == "kube-proxy" { return path == other.path }
+        return name == other.name && image == other.image && (image != nil || path == other.path)
     }
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-import Assets
+package import Assets
 package import ClusterAPI
 import Core
 import Foundation
@@ -18,27 +18,28 @@ package struct LockRenewal {
 
     package init(of inventory: AssetInventory) { self.inventory = inventory }
 
-    /// The lock after that of a generation; without one, every file is looked up.
-    package func lock(after generation: Generation?) async throws -> (lock: AssetLock, warnings: [String]) {
+    /// The lock after that of a generation, and who has answered; without one, every file is looked up.
+    package func lock(
+        after generation: Generation?
+    ) async throws -> (lock: AssetLock, resolver: AssetResolver, warnings: [String]) {
         let known = try await Self.entries(of: generation)
-        guard !known.isEmpty else { return (try await inventory.lock(), []) }
         let (base, mirrors) = inventory.repository()
         let http = inventory.world.downloads
-        guard base != AssetCatalogue.releaseSite else {
+        guard base != AssetCatalogue.releaseSite || known.isEmpty else {
             let resolver = AssetResolver(recalling: known, base: base, mirrors: mirrors, http: http)
-            return (try await inventory.lock(from: resolver), [])
+            return (try await inventory.lock(from: resolver), resolver, [])
         }
         do {
             var resolver = try await AssetResolver(base: base, mirrors: mirrors, http: http)
             resolver.known = known
-            return (try await inventory.lock(from: resolver), [])
-        } catch let failure as Failure where Self.outages.contains(failure.code) {
+            return (try await inventory.lock(from: resolver), resolver, [])
+        } catch let failure as Failure where Self.outages.contains(failure.code) && !known.isEmpty {
             let resolver = AssetResolver(recalling: known, base: base, mirrors: mirrors, http: Outage(failure: failure))
             // Whatever the signed lock lacks may well be in the repository, so the outage is the cause.
             let lock: AssetLock
             do { lock = try await inventory.lock(from: resolver) } catch { throw failure }
             return (
-                lock,
+                lock, resolver,
                 [
                     "\(failure.chain); the update goes on with the published digests, but new machines may need that repository"
                 ]

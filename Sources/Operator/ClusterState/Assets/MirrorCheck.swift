@@ -27,7 +27,7 @@ struct MirrorCheck {
         guard !isTrusted(base) else { return [] }
         var requests: [String: AssetResolver.Request] = [:]
         for architecture in inventory.cluster.architectures {
-            for request in try inventory.requests(for: architecture) {
+            for request in try inventory.files(for: architecture) {
                 requests[architecture.qualified(request.name)] = request
             }
         }

@@ -105,7 +105,7 @@ enum Exposure {
         assetsSealed bootstrapper certificateAuthorities cloud clusterName containerRuntime controlPlane hasMachineKeys
         instanceGroup keysetRevisions kubeletSigner kubernetesVersion network nodeLabels packages readerKeys role
         endpointKeys secretDigests secrets signingPairs taints trustedPairs usesGossip addonDigests mounts architectures
-        addonChains privateDirectories
+        addonChains privateDirectories endsAtMirrors
         """
     )
 

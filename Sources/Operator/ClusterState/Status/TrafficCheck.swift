@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+package import ClusterAPI
 import KubeAPI
 
 /// The result of one check of `validate cluster --deep`.
@@ -78,6 +79,12 @@ package struct TrafficOptions: Sendable {
     package var kubeconfig: String?
 
     package init() {}
+
+    /// The image that a cluster's checks use by default, by its own name and as the cluster pulls it.
+    package static func image(of cluster: ResolvedCluster) -> (source: String, destination: String) {
+        if let stated = cluster.cluster.metadata.annotations[imageAnnotation] { return (stated, stated) }
+        return (defaultImage, ImageRewrite(cluster.cluster.spec)?.applied(to: defaultImage) ?? defaultImage)
+    }
 
     package var podTimeout: Duration { timeout ?? .seconds(120) }
     package var cloudTimeout: Duration { timeout ?? .seconds(300) }

@@ -65,7 +65,8 @@ package struct MachineRenderer {
             platform: cluster.rules.name,
             keepsTrying: keepsTrying,
             hasWarmPool: hasWarmPool,
-            proxy: cluster.egressProxy
+            proxy: cluster.egressProxy,
+            trustBundle: TrustBundle(of: cluster).text
         )
     }
 

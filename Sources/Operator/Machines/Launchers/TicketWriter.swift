@@ -90,7 +90,7 @@ struct TicketWriter {
             .components(separatedBy: "{{JOIN_DOCUMENT}}")
         let installation = ["INSTALL_NODEUP": "\n\(reading)\n\(UserData.installing([nodeup]))"]
         return (
-            head: UserData.exporting(cluster.egressProxy, in: parts[0]),
+            head: UserData.exporting(cluster.egressProxy, trusting: TrustBundle(of: cluster).text, in: parts[0]),
             tail: UserData.filling(Array(parts[1].utf8), with: installation)
         )
     }

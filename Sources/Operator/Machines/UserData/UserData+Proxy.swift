@@ -1,14 +1,32 @@
 // SPDX-License-Identifier: Apache-2.0
 import Clouds
 package import Core
+import NodeBuilders
+import SystemPackage
 
 extension UserData {
-    /// The script, with a proxy for its downloads and for apt.
-    package static func exporting(_ proxy: EgressProxy?, in script: String) -> String {
-        guard let proxy else { return script }
+    /// The script, with a proxy and further authorities for its downloads and for apt.
+    package static func exporting(_ proxy: EgressProxy?, trusting bundle: String?, in script: String) -> String {
         let start = "\nset -eu\n"
-        let lines: String = proxy.variables.map { "export \($0.name)=\($0.value.shellQuoted)\n" }.joined()
+        var lines: String = (proxy?.variables ?? []).map { "export \($0.name)=\($0.value.shellQuoted)\n" }.joined()
+        if let bundle {
+            lines +=
+                "printf %s \(bundle.shellQuoted) | install -D -m 0644 /dev/stdin \(NodePaths.installedTrustBundle)\n"
+            lines += "update-ca-certificates || echo 'kopslite: this machine lacks the package ca-certificates' >&2\n"
+        }
         return script.replacing(start, with: start + lines, maxReplacements: 1)
+    }
+
+    /// The cloud-config, with further authorities for the packages that cloud-init installs; the script's copy then replaces them.
+    package static func trusting(_ bundle: String?, in cloudConfig: String) -> String {
+        guard let bundle else { return cloudConfig }
+        let (commands, copies) = ("\nruncmd:\n", "/usr/share/ca-certificates/cloud-init-ca-cert*")
+        let trusted = "\nca_certs:\n  trusted: [\"\(bundle.replacing("\n", with: "\\n"))\"]"
+        return cloudConfig.replacing(
+            commands,
+            with: "\(trusted)\(commands)- rm -f \(copies) /usr/local/share/ca-certificates/cloud-init-ca-cert*\n",
+            maxReplacements: 1
+        )
     }
 
     /// The cloud-config, with a proxy for the packages that cloud-init installs before any script runs.

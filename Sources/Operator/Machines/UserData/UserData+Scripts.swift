@@ -19,7 +19,8 @@ extension UserData {
         platform: String,
         keepsTrying: Bool = false,
         hasWarmPool: Bool = false,
-        proxy: EgressProxy? = nil
+        proxy: EgressProxy? = nil,
+        trustBundle: String? = nil
     ) throws -> String {
         var boot = BootFile(
             store: store,
@@ -38,7 +39,7 @@ extension UserData {
             "INSTALL_NODEUP": installing([nodeup]),
             "NODEUP_UNIT": NodeupService.definition.trimmingCharacters(in: .newlines),
         ]
-        var script = exporting(proxy, in: filling(PackageResources.user_data_sh, with: values))
+        var script = exporting(proxy, trusting: trustBundle, in: filling(PackageResources.user_data_sh, with: values))
         if keepsTrying { script.replace("\nset -eu\n", with: "\nset -eu\nretry_after=30\n", maxReplacements: 1) }
         return hasWarmPool ? resumable(script) : script
     }

@@ -130,7 +130,8 @@ package struct Enrollment: Sendable {
             trust: keyring.trust
         )
         boot.minimumGeneration = generation.number
-        boot.egressProxy = try await NodeConfig("nodes/\(host.group).json", in: generation).egressProxy
+        let config = try await NodeConfig("nodes/\(host.group).json", in: generation)
+        (boot.egressProxy, boot.trustBundle) = (config.egressProxy, config.trustBundle)
         var access: [UInt8]?
         if withCredentials {
             access = try await StoreAccessGrant(

@@ -44,9 +44,20 @@ package struct JoinUserData: Sendable {
             "JOIN_DOCUMENT": String(decoding: signed, as: UTF8.self).trimmingCharacters(in: .newlines),
             "INSTANCE_ID": "kopslite-\(signed.sha256.prefix(16))", "MACHINE": document.boot.instance,
         ]
-        let proxy = document.boot.egressProxy
-        let script = UserData.exporting(proxy, in: UserData.filling(PackageResources.join_sh, with: values))
-        text = apt.map { UserData.proxying($0.cloudConfig(running: script), through: proxy, from: $0.url) } ?? script
+        let (proxy, bundle) = (document.boot.egressProxy, document.boot.trustBundle)
+        let script = UserData.exporting(
+            proxy,
+            trusting: bundle,
+            in: UserData.filling(PackageResources.join_sh, with: values)
+        )
+        text =
+            apt.map {
+                UserData.proxying(
+                    UserData.trusting(bundle, in: $0.cloudConfig(running: script)),
+                    through: proxy,
+                    from: $0.url
+                )
+            } ?? script
         metaData = UserData.filling(PackageResources.meta_data_yaml, with: values)
         if nodeups.contains(where: \.sources.isEmpty), apt == nil {
             warnings.append("no file repository has nodeup, so the machine's image must; or pass --apt-repository")

@@ -3,83 +3,93 @@ import Assets
 package import ClusterAPI
 package import ClusterState
 import Core
+import Foundation
 import StateStore
 import SystemPackage
 
-/// Copies every file in a lock file to a directory or bucket, which then works as a file repository.
-struct AssetMirror {
-    /// Where files are downloaded to first, named by digest; cached files are not downloaded again.
-    let cache: FilePath
+/// Copies files to a directory or bucket, which then works as a file repository, also for those who use it already.
+package struct AssetMirror {
     let world: any World
-    /// The destination: a directory or a bucket.
     let target: any StateStore
+    let progress: @Sendable (String) -> Void
 
-    /// Copies missing files, then writes the lock file, whose presence means that the mirror is complete.
-    func copy(_ lock: AssetLock, progress: @escaping @Sendable (String) -> Void) async throws {
+    package init(at url: String, in world: any World, progress: @escaping @Sendable (String) -> Void) throws {
+        (self.world, self.progress) = (world, progress)
+        target = try world.store(at: url)
         // Elsewhere a missing directory is an error, but a new mirror starts without one.
         try (target as? FileStore)?.createDirectory()
-        var copied = lock
-        for entry in lock.assets {
-            let key = try StoreKey(entry.path)
-            let mark = try StoreKey(entry.path + ".sha256")
-            let line = Array("\(entry.sha256)\n".utf8)
-            // Written after the file itself, so its presence means that the copy is complete.
-            if try await target.read(mark)?.bytes == line {
+    }
+
+    /// Copies the files that are missing, and then lists them.
+    package func copy(_ entries: [AssetLock.Entry]) async throws { try await list(write(entries)) }
+
+    /// Copies the files that are missing, and returns all that the mirror has of them.
+    func write(_ entries: [AssetLock.Entry]) async throws -> [AssetLock.Entry] {
+        var copied: [AssetLock.Entry] = []
+        for entry in entries {
+            let former = try await digest(of: entry.path)
+            if former == entry.sha256 {
                 progress("\(entry.path)\tunchanged")
+                copied.append(entry)
                 continue
             }
             let bytes: [UInt8]
             do {
+                let cache = world.userCache.appending("downloads")
                 bytes =
                     try await entry.isOfHelm ? entry.helmArchive(in: world) : entry.contents(cache: cache, in: world)
             } catch let failure as Failure where failure.code == "helm-missing" {
                 // No machine needs it, and an operator may have a helm already.
                 progress("\(entry.path)\tleft out, so operators have to install helm: \(failure.message)")
-                copied.assets.removeAll { $0.path == entry.path }
                 continue
             }
-            try await target.write(bytes, to: key, when: .always)
-            try await target.write(line, to: mark, when: .always)
-            progress("\(entry.path)\tcopied, \(bytes.count) bytes")
+            try await target.write(bytes, to: StoreKey(entry.path), when: .always)
+            try await mark(entry)
+            let note = former == nil ? "" : "; it replaces another file, so update every cluster that uses this mirror"
+            progress("\(entry.path)\tcopied, \(bytes.count) bytes\(note)")
+            copied.append(entry)
         }
-        try await target.write(try Self.repositoryLock(copied), to: StoreKey(AssetLock.objectName), when: .always)
+        return copied
     }
 
-    /// The lock file in the format of a file repository.
-    static func repositoryLock(_ lock: AssetLock) throws -> [UInt8] {
+    /// The digest of a file whose copy is complete; in a directory, only if the file still has it.
+    func digest(of path: String) async throws -> String? {
+        guard let line = try await target.read(StoreKey(path + ".sha256"))?.bytes else { return nil }
+        let digest = String(decoding: line.prefix(64), as: UTF8.self)
+        guard let file = file(at: path) else { return digest }
+        return FileManager.default.contents(atPath: file)?.sha256 == digest ? digest : nil
+    }
+
+    /// Where a directory has a file.
+    func file(at path: String) -> String? { (target as? FileStore).map { "\($0.directory)/\(path)" } }
+
+    /// Says that a file is complete.
+    func mark(_ entry: AssetLock.Entry) async throws {
+        try await target.write(Array("\(entry.sha256)\n".utf8), to: StoreKey(entry.path + ".sha256"), when: .always)
+    }
+
+    /// Adds files to the repository's lock file; of two archives for one purpose, clusters keep taking the first.
+    func list(_ entries: [AssetLock.Entry]) async throws {
+        let key = try StoreKey(AssetLock.objectName)
+        let found = try await target.read(key)
+        guard var document = try? JSONValue(parsing: found?.bytes ?? Array(#"{"assets": []}"#.utf8)),
+            var listed = document["assets"]?.array
+        else {
+            throw CommandFailure(
+                "\(key) of the mirror is not a valid lock file",
+                remedy: "put it back, or delete it and copy every cluster's files again"
+            )
+        }
         // A release that knows only amd64 takes the first archive of an image.
-        let ordered = Architecture.allCases.flatMap { kind in lock.assets.filter { $0.architecture == kind } }
-        let entries = ordered.map(AssetResolver.LockEntry.init)
-        return try ClusterSecrets.encoded(["assets": entries])
-    }
-}
-
-extension AssetLock {
-    /// Every file that machines download or add-ons are made from, as they are now; throws if an update would refuse any.
-    package static func resolve(
-        for cluster: ResolvedCluster,
-        of repository: ClusterRepository,
-        in world: any World
-    ) async throws -> AssetLock {
-        let inventory = AssetInventory(
-            cluster: try await PublishedArchitectures(in: repository).withArchitectures(cluster),
-            world: world
-        )
-        let lock = try await inventory.lock()
-        let commands = UpdateCommands(clusterName: cluster.name, leavesMachines: true)
-        _ = try await DigestCheck(lock: lock, inventory: inventory, commands: commands).run(in: repository)
-        let addons = try await Entry.ofAddons(of: cluster, in: repository, world)
-        return AssetLock(assets: lock.assets + addons + Entry.ofHelm(for: cluster, in: world))
-    }
-
-    /// Copies the files to the store at a URL, reporting each.
-    package func mirror(
-        to url: String,
-        in world: any World,
-        progress: @escaping @Sendable (String) -> Void
-    ) async throws {
-        let cache = world.cacheDirectory.appending("downloads")
-        try await AssetMirror(cache: cache, world: world, target: world.store(at: url))
-            .copy(self, progress: progress)
+        for entry in Architecture.allCases.flatMap({ kind in entries.filter { $0.architecture == kind } }) {
+            let new = try JSONValue(parsing: ClusterSecrets.encoded(AssetResolver.LockEntry(entry)))
+            if let place = listed.firstIndex(where: { $0["path"] == new["path"] }) {
+                listed[place] = listed[place]["sha256"] == new["sha256"] ? new.overlaid(with: listed[place]) : new
+            } else {
+                listed.append(new)
+            }
+        }
+        document["assets"] = .array(listed)
+        try await target.write(document.encoded(), to: key, when: found.map { .version($0.version) } ?? .absent)
     }
 }

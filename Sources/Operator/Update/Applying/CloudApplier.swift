@@ -39,6 +39,7 @@ struct CloudApplier: UpdatePart {
             let workers = removal.machines.filter { !removal.controlPlanes.contains($0) }
             for line in try await remains.remove(of: workers) { progress(line) }
         }
+        try await saveAuditLogs(of: removal.controlPlanes.filter { !removal.retained.contains($0) })
         var first = desired
         first.retained.formUnion(removal.retained)
         // An autoscaling group takes its machine with it, so there nothing changes before the members have left.
@@ -63,6 +64,7 @@ struct CloudApplier: UpdatePart {
         }
         let drained = plan.drainedFirst
         try await plan.deletionGuard.drain(removal.drained.filter { !drained.contains($0) }, progress: progress)
+        try await saveAuditLogs(of: removal.controlPlanes.filter(removal.retained.contains))
         let deleted = removal.machines.filter { !desired.retained.contains($0) } + removal.departed
         if !deleted.isEmpty || !removal.retired.isEmpty || !removal.retained.isEmpty {
             try await lease.hold {
@@ -77,6 +79,10 @@ struct CloudApplier: UpdatePart {
             }
         }
         if cluster.isParked, options.cloudTarget == nil { progress(cluster.parkingNote) }
+    }
+
+    private func saveAuditLogs(of machines: [String]) async throws {
+        try await AuditHandover(of: cluster.name, in: repository, world).run(for: machines, progress: progress)
     }
 
     private func apply(_ desired: DesiredCloud, in cloud: any Cloud) async throws {

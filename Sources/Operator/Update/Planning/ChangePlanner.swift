@@ -49,12 +49,14 @@ struct ChangePlanner: UpdatePart {
             changes += try await found?.plan(desired.cloud) ?? []
             changes += try await addressChanges(noting: &removal)
         }
+        let site = try await SiteWarnings(context: context, inForce: stored.inForce)
+            .all(about: desired.objects, after: stored.standing.generation, checked.lock, addons.published)
         let rule = removalPlanner.deletionGuard(for: removal)
         return UpdatePlan(
             changes: changes,
             acceptedDigests: checked.acceptedDigests,
             warnings: try await addonPlanner.warnings(about: addons, in: desired.objects) + classWarnings
-                + checked.warnings,
+                + checked.warnings + site,
             context: context,
             addons: addons,
             missing: stored.missing,

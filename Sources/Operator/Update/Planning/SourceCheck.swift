@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+import Addons
+import Assets
 import CloudObjects
 import ClusterAPI
 import ClusterState
@@ -9,9 +11,11 @@ import StateStore
 /// What is about to be published, once it has passed its checks.
 struct CheckedSources {
     let versionChanges: [PlanEntry]
-    let lock: AssetLock
-    let acceptedDigests: [String]
-    let warnings: [String]
+    var lock: AssetLock
+    /// Who has answered for the file repository; `nil` for the files of an earlier generation, which have passed before.
+    let resolver: AssetResolver?
+    var acceptedDigests: [String] = []
+    var warnings: [String]
     /// The store's specs; `nil` if the request brings its own.
     let specs: [String: StoredObject]?
 }
@@ -45,9 +49,8 @@ struct SourceCheck: UpdatePart {
         let apiWarnings = versionChanges.isEmpty ? [] : try await checkMinorChange(over: stored.inForce)
         let assets = AssetInventory(cluster: cluster, world: world)
         let lock: AssetLock
-        var accepted: [String] = []
+        var resolver: AssetResolver?
         var warnings: [String] = []
-        // The files of an earlier generation have passed before.
         if let past = request.past {
             var current: AssetLock?
             if let generation = stored.standing.generation {
@@ -63,23 +66,49 @@ struct SourceCheck: UpdatePart {
             // Whoever accepts new digests wants every site to be asked again.
             let signed: Generation? = options.acceptsNewDigests ? nil : stored.standing.generation
             let renewed = try await LockRenewal(of: assets).lock(after: signed)
-            lock = renewed.lock
+            (lock, resolver) = (renewed.lock, renewed.resolver)
             // They quote the repository's URL.
             if !options.withholdsFreeText { warnings = renewed.warnings }
-            accepted = try await DigestCheck(lock: lock, inventory: assets, commands: commands)
-                .run(in: repository, accepting: options.acceptsNewDigests, expecting: options.expectedDigests)
         }
-        let libraries = AgentLibraryCheck(cluster: cluster, cloud: options.leavesMachines ? nil : cloud, world: world)
-        warnings += try await libraries.run(on: lock)
         let specs = try await validatedSpecs()
         warnings += try await refuseUnfinishedChanges()
         return CheckedSources(
             versionChanges: versionChanges,
             lock: lock,
-            acceptedDigests: accepted,
+            resolver: resolver,
             warnings: warnings + apiWarnings + etcdWarnings,
             specs: specs
         )
+    }
+
+    /// Adds the archives of the images that are known by now, and checks all files.
+    func admit(
+        _ sources: CheckedSources,
+        with addons: PublishedAddons,
+        beside stored: StoredCluster
+    ) async throws -> CheckedSources {
+        var checked = sources
+        if let resolver = sources.resolver {
+            checked.lock = try await ImageInventory(of: cluster, with: addons).completing(sources.lock, from: resolver)
+            var check = DigestCheck(
+                lock: checked.lock,
+                inventory: AssetInventory(cluster: cluster, world: world),
+                commands: commands
+            )
+            if cluster.cluster.spec.assets?.bundleKeys.isEmpty == false {
+                let earlier =
+                    try await PublishedAddons.latest(of: cluster.name, at: stored.standing, in: repository)?.files ?? []
+                check.addonFiles = addons.files.filter { !earlier.contains($0) }
+            }
+            checked.acceptedDigests = try await check.run(
+                in: repository,
+                accepting: options.acceptsNewDigests,
+                expecting: options.expectedDigests
+            )
+        }
+        let libraries = AgentLibraryCheck(cluster: cluster, cloud: options.leavesMachines ? nil : cloud, world: world)
+        checked.warnings += try await libraries.run(on: checked.lock)
+        return checked
     }
 
     /// Refuses settings that another minor release does not start with, and returns warnings about the APIs that it lacks.
@@ -131,5 +160,12 @@ struct SourceCheck: UpdatePart {
             of: cluster.name
         )
         return specs
+    }
+}
+
+extension PublishedAddons {
+    /// The manifests and charts from which those of the catalogue are made.
+    fileprivate var files: [AssetLock.Entry] {
+        index.addons.values.flatMap { $0.files ?? [] }.sorted { $0.path < $1.path }
     }
 }

@@ -72,8 +72,11 @@ package struct UpdatePlanner: UpdatePart {
         let aliases = try await LaunchAliases.of(stored.standing.generation, for: seen.cluster, in: seen.repository)
         let former = FormerControlPlanes(of: seen.cluster, in: seen.repository.store)
         seen.cluster.launchAliases = aliases
-        seen.cluster.foundArchitectures = survey.surveyed.foundArchitectures
-        let checked = try await SourceCheck(context: seen).run(beside: stored)
+        let surveyed = survey.surveyed
+        (seen.cluster.foundArchitectures, seen.cluster.hasUnsignedImages) = (
+            surveyed.foundArchitectures, surveyed.hasUnsignedImages
+        )
+        let sources = try await SourceCheck(context: seen).run(beside: stored)
         let policies = PolicyPlanner(context: seen, stored: stored)
         let current = try await DefaultsReader(of: pinned.cluster, over: stored.inForce).defaults(
             in: stored.standing.generation
@@ -87,6 +90,7 @@ package struct UpdatePlanner: UpdatePart {
         var addons = try await AddonPlanner(context: seen, stored: stored).resolve(in: location?.account, beside: found)
         seen.cluster.addonNeeds = addons.needs
         addons.warnings += enforcement.warnings
+        let checked = try await SourceCheck(context: seen).admit(sources, with: addons.published, beside: stored)
         let planner = ChangePlanner(context: seen, stored: stored, checked: checked, found: found)
         let plan = try await planner.plan(with: addons, at: location, outdated)
         // Forgetting an add-on that has gone is no reason for a generation of its own.

@@ -49,6 +49,7 @@ struct DesiredStateRenderer: UpdatePart {
         renderer.hasNodeDefaults = inForce?.nodes.values.contains { $0.hasNodeDefaults == true } ?? true
         let isLikeKops = cluster.cluster.hasKopsConventions || cluster.takeover != nil || cluster.heritage != nil
         renderer.reservesMemory = inForce?.nodes.values.contains { $0.reservesMemory == true } ?? !isLikeKops
+        renderer.endsAtMirrors = SiteWarnings(context: context, inForce: inForce).endsAtMirrors
         let zone = ClusterZone(of: cluster.name, by: inForce, in: repository, world)
         renderer.names = try await ClusterZone(declaredFor: cluster, after: zone, in: repository, world)?.names
         let listed = try cluster.launcher.machines(cluster.machines, from: machines(lock, secrets?.keyring))

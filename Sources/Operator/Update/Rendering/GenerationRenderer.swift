@@ -8,6 +8,7 @@ import Eviction
 import Foundation
 import Machines
 import NodeBuilders
+import NodeProtocols
 import SpecTasks
 import StateStore
 
@@ -29,6 +30,8 @@ struct GenerationRenderer {
     var hasNodeDefaults = false
     /// Whether workers keep memory from their pods without asking.
     var reservesMemory = false
+    /// Whether a registry that has mirrors is never asked itself.
+    var endsAtMirrors = false
     /// Where control planes keep the cluster's names.
     var names: PublishedNames?
     var held = HeldGroups()
@@ -94,12 +97,15 @@ struct GenerationRenderer {
                 .description
         }
         config.facts = cluster.facts
-        let files = cluster.files(for: group)
-        if !files.isEmpty { config.files = files }
+        let hardening = try APIServerHardening(of: group, in: cluster)
+        if !hardening.flags.isEmpty { config.flags[Component.apiServer.rawValue] = hardening.flags }
+        if !hardening.files.isEmpty { config.files = hardening.files }
         provideForAddons(in: &config)
         config.containerd = cluster.containerd(for: group)
+        if endsAtMirrors { end(atMirrors: &config) }
         try customise(&config, of: group)
         config.egressProxy = cluster.egressProxy
+        config.trustBundle = TrustBundle(of: cluster).text
         config.imageKeys = group.imageKeys
         if spec.hasNodeBalancer { config.hasNodeBalancer = true }
         if cluster.enforcesPolicies { config.enforcesPolicies = true }
@@ -127,12 +133,24 @@ struct GenerationRenderer {
         return config
     }
 
+    /// The cluster's own registry is no public one, so it stays behind the mirrors of all others.
+    private func end(atMirrors config: inout NodeConfig) {
+        config.endsAtMirrors = true
+        guard let rewrite = ImageRewrite(cluster.cluster.spec), let mirrors = config.containerd?.registryMirrors else {
+            return
+        }
+        let host = ImageName(rewrite.applied(to: "pause")).registry
+        if mirrors[host] == nil, let others = mirrors["*"] {
+            config.containerd?.registryMirrors[host] = others + ["https://\(host)"]
+        }
+    }
+
     /// Adds how the operator shapes the group's machines, and the defaults for that.
     private func customise(_ config: inout NodeConfig, of group: InstanceGroup) throws {
         let spec = cluster.cluster.spec
         let tasks = try OperatorTaskList(of: group.spec, in: spec).tasks()
         if !tasks.isEmpty { config.tasks = tasks }
-        let images = try ComponentImages(of: cluster).images(of: group)
+        let images = try ComponentImages(of: cluster).images(of: group, besides: Set(config.ofNewMachines.assets.keys))
         if !images.isEmpty { config.images = images }
         let kubelet = try kubeletConfiguration(of: group)
         if kubelet != [:] { config.kubeletConfiguration = kubelet }

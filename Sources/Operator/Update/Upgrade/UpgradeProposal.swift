@@ -144,7 +144,15 @@ extension ClusterUpgrade {
         let use = await apiUse(before: new)
         let unasked = try await unasked(before: new, after: published)
         let age = RuntimeAge.warnings(for: declaration.cluster, with: new)
-        let warnings: [String] = (removed + use.warnings + age + unasked).map { "warning: \($0)" }
+        var lacking: [String] = []
+        if new.kubernetes != start.kubernetes, ImageInventory.isLimited(declaration.cluster) {
+            lacking = try await SiteInventory.shortfalls(
+                of: declaration.cluster(with: new, channel: location),
+                in: repository,
+                world
+            )
+        }
+        let warnings: [String] = (removed + use.warnings + age + unasked + lacking).map { "warning: \($0)" }
         var changes: [UpgradeProposal.Change] = selection.patches.compactMap { $0.change }
         for field in fields where field.old != field.new {
             changes.append(

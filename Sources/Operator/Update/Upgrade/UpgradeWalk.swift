@@ -111,6 +111,7 @@ extension ClusterUpgrade {
             RuntimeAge.warnings(for: declaration.cluster, with: path.end)
             + RemovedSettings.warnings(for: declaration.cluster, in: path.end.kubernetes, serving: path.end.served)
             + use.warnings
+        if let end { warnings += try await SiteInventory.shortfalls(of: end, in: repository, world) }
         if let first = path.steps.first { warnings += try await unasked(before: first.new, after: start) }
         if path.steps.contains(where: \.drains) {
             warnings += try await ImmovablePods.warnings(on: nil, of: declaration.cluster, in: repository, world)

@@ -27,6 +27,8 @@ public struct BootConfig: Codable, Sendable, Equatable {
     public var hasWarmPool: Bool?
     /// The proxy that the machine uses until it has read a generation; `nil` if there is none.
     public var egressProxy: EgressProxy?
+    /// The further certificates that an enrolled machine trusts until then, in PEM; `nil` if there are none.
+    package var trustBundle: String?
 
     /// Where user-data writes the file.
     public static let path = "/etc/kopslite/boot.json"

@@ -34,6 +34,10 @@ public struct NodeConfig: Codable, Sendable, Equatable {
     public var upstreamNameservers: [String]?
     /// The proxy for everything outside of the cluster; `nil` if there is none.
     public var egressProxy: EgressProxy?
+    /// The certificates that the machine trusts besides the system's, in PEM; `nil` if there are none.
+    package var trustBundle: String?
+    /// Whether a registry that has mirrors is never asked itself; `nil` means no.
+    package var endsAtMirrors: Bool?
     /// The CA certificates in PEM, by keyset name, such as `kubernetes-ca`.
     public var certificateAuthorities: [String: String]
     /// The identifier of the key pair that signs, by keyset name, for the keysets of the role.

@@ -44,7 +44,7 @@ extension NodeConfig {
 extension BootConfig {
     private enum StoredKey: CodingKey {
         case store, clusterName, instanceGroup, instance, address, trust, minimumGeneration, platform, placement,
-            hasWarmPool, egressProxy
+            hasWarmPool, egressProxy, trustBundle
         case awsRegion
     }
 
@@ -64,6 +64,7 @@ extension BootConfig {
         placement = try fields.decodeIfPresent(MachinePlacement.self, forKey: .placement)
         hasWarmPool = try fields.decodeIfPresent(Bool.self, forKey: .hasWarmPool)
         egressProxy = try fields.decodeIfPresent(EgressProxy.self, forKey: .egressProxy)
+        trustBundle = try fields.decodeIfPresent(String.self, forKey: .trustBundle)
         if let region = try fields.decodeIfPresent(String.self, forKey: .awsRegion) {
             (platform, placement) = ("aws", MachinePlacement(region: region))
         }

@@ -1,8 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
-import Core
+package import Core
 import NodeAPI
 import NodeTasks
 import SystemPackage
+
+/// The defaults that also go into an operator's own files for the API server.
+package enum APIServerDefaults {
+    /// The admission plugin that keeps one client from filling etcd with events.
+    package static let eventLimit: JSONValue = [
+        "name": "EventRateLimit",
+        "configuration": [
+            "apiVersion": "eventratelimit.admission.k8s.io/v1alpha1", "kind": "Configuration",
+            "limits": [["type": "User", "qps": 100, "burst": 1000]],
+        ],
+    ]
+
+    /// Allows anonymous requests only for kubelet's probes; `nil` if a release cannot do that.
+    package static func authentication(in release: KubernetesRelease) -> JSONValue? {
+        guard let api = release.authenticationAPI else { return .none }
+        let paths: JSONValue = [["path": "/healthz"], ["path": "/livez"], ["path": "/readyz"]]
+        return [
+            "apiVersion": .string(api), "kind": "AuthenticationConfiguration",
+            "anonymous": ["enabled": true, "conditions": paths],
+        ]
+    }
+}
 
 /// The files and flags that harden the API server: audit, admission, anonymous requests and encryption at rest.
 ///
@@ -29,7 +51,7 @@ struct APIServerPolicies {
             "audit-log-maxage": "30",
             "audit-log-maxbackup": "10",
             "audit-log-maxsize": "100",
-            "audit-log-path": "/var/log/kubernetes/audit/audit.log",
+            "audit-log-path": NodePaths.auditLog.string,
             "profiling": "false",
             "service-account-extend-token-expiration": "false",
             "tls-cipher-suites": Self.cipherSuites.joined(separator: ","),
@@ -57,16 +79,19 @@ struct APIServerPolicies {
 
     private var documents: [(flag: String, file: String, contents: JSONValue)] {
         [
-            ("audit-policy-file", "audit-policy.json", Self.audit),
+            ("audit-policy-file", "audit-policy.json", audit),
             ("admission-control-config-file", "admission.json", Self.admission),
         ]
             + (authentication.map { [("authentication-config", "authentication.json", $0)] } ?? [])
     }
 
     /// Records who did what, but never an object's contents, and not the routine of the cluster's own components.
-    private static let audit: JSONValue = {
+    private var audit: JSONValue {
         let reads: JSONValue = ["get", "list", "watch"]
-        let components: JSONValue = ["system:apiserver", "system:kube-controller-manager", "system:kube-scheduler"]
+        let agent = JSONValue.string(AdminBuilder.agent(on: context.boot.instance))
+        let components: JSONValue = [
+            "system:apiserver", "system:kube-controller-manager", "system:kube-scheduler", agent,
+        ]
         let rules: [JSONValue] = [
             ["level": "Metadata", "resources": [["group": "", "resources": ["secrets"]]]],
             ["level": "None", "nonResourceURLs": ["/healthz*", "/livez*", "/readyz*", "/version"]],
@@ -81,30 +106,17 @@ struct APIServerPolicies {
             "apiVersion": "audit.k8s.io/v1", "kind": "Policy", "omitStages": ["RequestReceived"],
             "rules": .array(rules),
         ]
-    }()
+    }
 
-    /// Keeps one client from filling etcd with events.
-    private static let admission: JSONValue = {
-        let limits: JSONValue = [
-            "apiVersion": "eventratelimit.admission.k8s.io/v1alpha1", "kind": "Configuration",
-            "limits": [["type": "User", "qps": 100, "burst": 1000]],
-        ]
-        return [
-            "apiVersion": "apiserver.config.k8s.io/v1", "kind": "AdmissionConfiguration",
-            "plugins": [["name": "EventRateLimit", "configuration": limits]],
-        ]
-    }()
+    private static let admission: JSONValue = [
+        "apiVersion": "apiserver.config.k8s.io/v1", "kind": "AdmissionConfiguration",
+        "plugins": [APIServerDefaults.eventLimit],
+    ]
 
-    /// Allows anonymous requests only for kubelet's probes; the API server refuses this file beside the older flags.
+    /// The API server refuses this file beside the older flags.
     private var authentication: JSONValue? {
-        guard let api = context.release.authenticationAPI,
-            !declared.keys.contains(where: { $0 == "anonymous-auth" || $0.hasPrefix("oidc-") })
-        else { return .none }
-        let paths: JSONValue = [["path": "/healthz"], ["path": "/livez"], ["path": "/readyz"]]
-        return [
-            "apiVersion": .string(api), "kind": "AuthenticationConfiguration",
-            "anonymous": ["enabled": true, "conditions": paths],
-        ]
+        if declared.keys.contains(where: { $0 == "anonymous-auth" || $0.hasPrefix("oidc-") }) { return .none }
+        return APIServerDefaults.authentication(in: context.release)
     }
 
     /// The first provider writes and all of them read, so encryption can be turned on and off one API server at a time.

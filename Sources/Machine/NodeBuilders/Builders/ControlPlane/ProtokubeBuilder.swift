@@ -19,7 +19,7 @@ struct ProtokubeBuilder: NodeBuilder {
                 definition: Self.unit,
                 dropIns: context.network.apiAddress == nil ? [:] : ["address.conf": Self.addressDropIn],
                 after: EtcdBuilder.needed(context) + [
-                    .certificate(AdminBuilder.pair), .file(NodePaths.adminKubeconfig), .file(NodePaths.authority),
+                    .certificate(AdminBuilder.agentPair), .file(NodePaths.adminKubeconfig), .file(NodePaths.authority),
                     .directory(NodePaths.manifests), .directory(NodePaths.deferredManifests), .hosts,
                     .package("e2fsprogs"),
                 ],

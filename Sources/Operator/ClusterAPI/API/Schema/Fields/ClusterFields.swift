@@ -8,6 +8,7 @@ enum ClusterFields {
             additionalNetworkCIDRs texts for=cloud shown # Adds further address ranges to the machines' network.
             additionalPolicies map for=cloud # Adds policy statements in JSON to the machines' roles, by control-plane, node or bastion.
             additionalSans texts shown # Adds names and addresses to the certificate of the API servers.
+            additionalTrustBundle text # Holds the certificates, in PEM, of the authorities that machines trust besides the system's.
             addonOverrides list:addonOverride # Changes single add-ons, whether they are built in, from the catalogue or your own.
             addons list:addon # Lists your own manifests, channels and Helm charts, which the control plane applies and prunes.
             allowSchedulingOnControlPlanes bool = `false` # Lets control planes run ordinary pods and serve load balancers, with CPU and memory reserved for etcd.
@@ -114,10 +115,12 @@ enum ClusterFields {
             dns any = on, unless there is a loadBalancer # Sends operators straight to the control planes, by name if there is a dnsZone; write it as {}.
             loadBalancer object # Puts a load balancer in front of the API servers, for operators.
         assets
-            containerProxy text shown=url # Pulls every image through this registry, which passes requests on to the image's own.
-            containerRegistry text shown=url # Pulls every image from this registry, to which you have copied them.
+            bundleKeys texts shown # Lists the public keys of which one must have signed each new file of the file repository; bundle sets it.
+            containerProxy text shown=url # Pulls the images that come from no archive through this registry, which passes requests on to the image's own.
+            containerRegistry text shown=url # Pulls the images that come from no archive from this registry, to which you have copied them.
             fileRepository text shown=url = the official sites # Downloads programs and archives from this URL.
             mirrors texts shown=url # Lists further file repositories, which are used when the first one fails or is slow.
+            registryFallback bool = `false` in a new cluster that is sealed, and otherwise what is published # Lets containerd ask a registry itself when its mirrors fail.
             sealed bool = `false` # Makes machines refuse any download from an address that is not in the lock file.
         authorization
             alwaysAllow any # Allows everything to whoever is authenticated; write it as {}.
