@@ -33,6 +33,7 @@ struct SurfaceExamples {
         names.formUnion(["kubelet.podManifestPath", "masterKubelet.podManifestPath"])
         // These steer commands that need servers, so the tests of those commands have to show their effect.
         names.formUnion(["addons.[].manifest", "assets.fileRepository", "assets.mirrors", "channel"])
+        names.formUnion(["assets.bundleKeys", "assets.registryFallback"])
         names.formUnion(["deletionProtection"] + (cloud.name == "aws" ? ["DisableSubnetTags"] : []))
         names.formUnion(AddonExamples.invisible)
         names.formUnion(["rollingUpdate.maxSurge", "rollingUpdate.maxUnavailable", "rollingUpdate.drainAndTerminate"])
@@ -97,6 +98,7 @@ struct SurfaceExamples {
         "additionalPolicies": ["node": #"[{"Effect": "Allow", "Action": "s3:GetObject", "Resource": "*"}]"#],
         "additionalSecurityGroups": ["sg-0123456789abcdef0"], "api.loadBalancer.type": "Internal",
         "api.loadBalancer.additionalSecurityGroups": ["sg-0123456789abcdef0"], "cpuCredits": "unlimited",
+        "additionalTrustBundle": .string(SampleSpecs.authority),
         "egressProxy.excludes": "example.org", "egressProxy.httpProxy.host": "proxy.example.org",
         "containerd.logLevel": "warn", "containerd.registryMirrors": ["docker.io": ["https://mirror.example.com"]],
         "etcdClusters.[].etcdMembers.[].kmsKeyId": "arn:aws:kms:us-east-1:123456789012:key/a",

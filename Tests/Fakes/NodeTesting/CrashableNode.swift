@@ -210,6 +210,10 @@ extension CrashableNode {
     public func importImage(_ archive: FilePath, into runtime: String) async throws -> [String] {
         try await writing { try await $0.importImage(archive, into: runtime) }
     }
+    /// See ``NodeWriter/tagImage(_:as:in:)``.
+    public func tagImage(_ identifier: String, as name: String, in runtime: String) async throws {
+        try await writing { try await $0.tagImage(identifier, as: name, in: runtime) }
+    }
     /// See ``NodeWriter/pinImage(_:in:)``.
     public func pinImage(_ identifier: String, in runtime: String) async throws {
         try await writing { try await $0.pinImage(identifier, in: runtime) }

@@ -153,6 +153,11 @@ extension FakeNode {
     /// Does nothing, so that such a device is refused.
     public func clearNoise(on device: FilePath) {}
 
+    /// See ``NodeWriter/tagImage(_:as:in:)``.
+    public func tagImage(_ identifier: String, as name: String, in runtime: String) throws {
+        try write("tagImage", "\(name) \(runtime)") { _ = machine.images[runtime]?.insert(name) }
+    }
+
     /// See ``NodeWriter/pinImage(_:in:)``; only the effect is recorded.
     public func pinImage(_ identifier: String, in runtime: String) async throws {
         try write("pinImage", "\(identifier) \(runtime)") {}

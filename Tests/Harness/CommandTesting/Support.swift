@@ -190,6 +190,8 @@ struct Bench: World {
     var secondStore = TestStore(url: "file:///second")
     /// What is at the second store's URL instead, such as a bucket of a server.
     var secondBucket: (any StateStore)?
+    /// A real directory, below which stores can be opened.
+    var directory: String?
     var cloud = TestCloud()
     var fileRepository = RepositoryHTTP()
     var kube = TestKube()
@@ -240,6 +242,7 @@ struct Bench: World {
 
     func store(at url: String, credentialsFile: String?) throws -> any StateStore {
         if url == secondStore.url { return secondBucket ?? secondStore }
+        if let directory, url.hasPrefix("file://\(directory)/") { return try FileStore(url: url) }
         guard url == store.url else { throw StoreError.badURL(url, reason: "is not the test's") }
         return store
     }

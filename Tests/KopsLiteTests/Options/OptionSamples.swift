@@ -188,6 +188,8 @@ struct OptionSamples: Sendable, CustomStringConvertible {
           --to=bogus !
         get assets --to file:///second
           --copy !
+        get audit-log
+          --since=bogus --until=bogus !
         get clusters
           --output=json
         get clusters -o yaml

@@ -210,6 +210,7 @@ actor VolumeMachine: NodeWriter {
     func importImage(_ archive: FilePath, into runtime: String) -> [String] { [] }
     func removeImage(_ identifier: String, from runtime: String) {}
 
+    func tagImage(_ identifier: String, as name: String, in runtime: String) {}
     func pinImage(_ identifier: String, in runtime: String) {}
     func clearNoise(on device: FilePath) {}
 }

@@ -108,6 +108,8 @@ enum ChangeSamples {
         "podMTU": config { $0.podMTU = 1400 },
         "upstreamNameservers": config { $0.upstreamNameservers = ["192.0.2.1"] },
         "egressProxy": config { $0.egressProxy = EgressProxy(url: "http://proxy:3128", excludes: []) },
+        "trustBundle": config { $0.trustBundle = "certificate\n" },
+        "endsAtMirrors": config { $0.endsAtMirrors = true },
         "assets": config { $0.assets["kubelet"] = other },
         "arm64Assets": config { $0.arm64Assets = $0.assets },
         "architectures": config { $0.architectures = [.amd64, .arm64] },

@@ -60,6 +60,8 @@ enum GoingBackExamples {
         "drop-ins": config { $0.files?.append(file("/etc/systemd/system/kubelet.service.d/a.conf", "[Service]\n")) },
         "tasks": config { $0.tasks = tasks },
         "proxy": config { $0.egressProxy = EgressProxy(url: "http://proxy.example.com:3128", excludes: []) },
+        "trust": config { $0.trustBundle = "certificate\n" },
+        "last-mirrors": config { $0.endsAtMirrors = true },
         "nodeup": config { $0.nodeup = ["amd64": asset("nodeup")] },
     ]
 

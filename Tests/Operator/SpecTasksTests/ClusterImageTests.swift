@@ -48,8 +48,9 @@ struct ClusterImageTests {
         let config = try #require(
             try await CurrentConfiguration(of: "demo.example.com", in: bench.repository)?.nodes["control-plane-local-a"]
         )
-        let used = ManifestImages.all(in: addons).union((config.images ?? [:]).values).union(["a.io/busybox:1"])
-        #expect(used == Set(listed.map { String($0[1]) }) && used.count == 8, "\(used)")
+        let used = ManifestImages.all(in: addons).union((config.images ?? [:]).values)
+            .union(["a.io/busybox:1", "a.io/e2e-test-images-busybox:1.36.1-1"])
+        #expect(used == Set(listed.map { String($0[1]) }) && used.count == 9, "\(used)")
     }
 
     @Test func containerdsArchiveHasTheDigestOfItsProject() async throws {

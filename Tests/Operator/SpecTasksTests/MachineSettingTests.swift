@@ -44,7 +44,8 @@ struct MachineSettingTests {
         Effect(fields: "kubelet: {nodeLabels: {a: b}}", task: "/kubelet.service", text: "a=b"),
         Effect(fields: "kubelet: {podInfraContainerImage: a.io/b:1}", task: "config.toml", text: "a.io/b:1"),
         Effect(
-            fields: "\(pem), kubeAPIServer: {oidcIssuerURL: 'https://a', oidcClientID: a, oidcCAFile: /srv/a.pem}",
+            fields:
+                "\(pem), kubeAPIServer: {oidcIssuerURL: 'https://a', oidcClientID: a, oidcCAFile: /srv/a.pem, anonymousAuth: true}",
             role: .controlPlane,
             task: "/kube-apiserver.json",
             text: #""mountPath":"/srv/a.pem""#
@@ -158,8 +159,8 @@ struct MachineSettingTests {
         Effect(
             fields: "assets: {containerProxy: a.io/k}",
             role: .controlPlane,
-            task: "/kube-apiserver.json",
-            text: "a.io/k/kube-apiserver:v1.34.3"
+            task: "config.toml",
+            text: "a.io/k/pause:"
         ),
         Effect(
             workers:
