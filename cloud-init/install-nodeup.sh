@@ -2,12 +2,12 @@
 nodeup=/usr/local/bin/nodeup
 matches() { echo "{{NODEUP_SHA256}}  $1" | sha256sum --check --status 2>/dev/null; }
 
-# A minimal image has no curl, but cloud-init brings Python.
+# A minimal image has no curl, but cloud-init brings Python, which since 3.13 refuses authorities that curl takes.
 download() {
     if command -v curl > /dev/null; then
         curl --fail --silent --show-error --location --connect-timeout 10 --speed-limit 1 --speed-time 30 --retry 3 --output "$2" "$1"
     else
-        python3 -c 'import socket, sys, urllib.request as r; socket.setdefaulttimeout(30); r.urlretrieve(*sys.argv[1:])' "$1" "$2"
+        python3 -c 'import socket, ssl, sys, urllib.request as r; c = ssl.create_default_context(); c.verify_flags &= ~ssl.VERIFY_X509_STRICT; r.install_opener(r.build_opener(r.HTTPSHandler(context=c))); socket.setdefaulttimeout(30); r.urlretrieve(*sys.argv[1:])' "$1" "$2"
     fi
 }
 

@@ -21,7 +21,7 @@ struct LoginProbe {
         var probes: [String: Set<String>] = [:]
         for image in try await pull.node.images(in: ContainerRuntime.containerd.rawValue) where image.contains("/") {
             let name = ImageName(image)
-            let probe = "\(name.registry)/\(name.path.prefix { !":@".contains($0) }):kopslite-login-probe"
+            let probe = Self.probe(for: image)
             let hosts = (mirrors[name.registry] ?? mirrors["*"] ?? []).map { "\($0.drop { $0 != "/" }.dropFirst(2))/x" }
             for place in [probe] + hosts {
                 guard let new = login.userAndPassword(for: place),
@@ -30,6 +30,13 @@ struct LoginProbe {
                 probes[new, default: []].insert(probe)
             }
         }
+        // A mistyped host leaves the sandbox's registry without a login, and no pod starts without that image.
+        let sandbox = config.sandboxImage(in: try KubernetesRelease(config.kubernetesVersion))
+        if login.userAndPassword(for: sandbox) == nil, former.registryLogin?.userAndPassword(for: sandbox) != nil,
+            try ImagePull.needed(by: config).contains(sandbox)
+        {
+            probes[""] = [Self.probe(for: sandbox)]
+        }
         for images in probes.values {
             // Pods may have pulled some with logins of their own.
             guard let reason = try await refusal(ofAll: images.sorted().prefix(4)) else { continue }
@@ -37,10 +44,15 @@ struct LoginProbe {
                 .permanent,
                 code: "registry-login-refused",
                 "the registry refuses the login in the secret \(secret): \(reason)",
-                hint: "create that secret again with the right password, and update the cluster"
+                hint: "create that secret again with the right host and password, and update the cluster"
             )
         }
         return nil
+    }
+
+    private static func probe(for image: String) -> String {
+        let name = ImageName(image)
+        return "\(name.registry)/\(name.path.prefix { !":@".contains($0) }):kopslite-login-probe"
     }
 
     private func refusal(ofAll images: ArraySlice<String>) async throws -> String? {

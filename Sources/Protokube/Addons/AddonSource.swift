@@ -39,15 +39,13 @@ struct AddonSource: Sendable {
             Addon.Origin.split(key).origin == .builtIn || index?.addons[key]?.isRequired == true
         }
 
-        var proxyImages: ProxyImages {
-            ProxyImages(in: addons.first { $0.name == Component.proxy.rawValue }?.objects ?? [])
-        }
+        var proxy: [JSONValue] { addons.first { $0.name == Component.proxy.rawValue }?.objects ?? [] }
 
         /// Keeps the former kube-proxy, or leaves that to the machines that know it.
         mutating func holdProxy(until minor: Int, as former: Set?) {
             let name = Component.proxy.rawValue
             guard let place = addons.firstIndex(where: { $0.name == name }) else { return }
-            (awaitedMinor, awaitedImages) = (minor, proxyImages)
+            awaitedMinor = minor
             addons.replaceSubrange(place...place, with: former?.addons.filter { $0.name == name } ?? [])
         }
 
@@ -100,7 +98,7 @@ struct AddonSource: Sendable {
             let generation = try await clusterState.generation(after: Self.newer(inputs.followed, cached?.followed))
             if let cached, cached.followed == generation.followed, cached.index != nil {
                 guard let awaited = cached.awaitedMinor, try await isServed(awaited),
-                    await has(cached.awaitedImages, after: cached)
+                    await areDue(cached.awaitedImages)
                 else { return (cached, nil) }
             }
             let config = try await config(of: generation, group: inputs.config.instanceGroup)
@@ -111,8 +109,11 @@ struct AddonSource: Sendable {
             let isSettled = cached?.minor == config.minor && cached?.awaitedMinor == nil
             if let minor = config.minor {
                 let isEarly = isSettled ? false : try await !isServed(minor)
-                let mayFollow = isEarly ? false : await has(set.proxyImages, after: cached)
-                if !mayFollow { set.holdProxy(until: minor, as: cached) }
+                let images = ProxyImages(in: set.proxy, after: cached?.proxy ?? [], of: config)
+                if isEarly ? true : await !areDue(images) {
+                    set.holdProxy(until: minor, as: cached)
+                    set.awaitedImages = images
+                }
             }
             try await writeCache(set)
             return (set, nil)
@@ -129,10 +130,10 @@ struct AddonSource: Sendable {
     }
 
     /// Whether the nodes have been seen to have kube-proxy's next images; without one, its old pod would go for nothing.
-    private func has(_ images: ProxyImages?, after former: Set?) async -> Bool {
-        guard let images, let former, let cluster else { return true }
+    private func areDue(_ images: ProxyImages?) async -> Bool {
+        guard let images, let cluster else { return true }
         // The next step reports an API server that does not answer.
-        do { return try await images.canReplace(former.proxyImages, in: cluster) } catch { return false }
+        do { return try await images.areDue(in: cluster) } catch { return false }
     }
 
     /// The sealed secrets and the certificate authority that nodeup has acquired.

@@ -19,6 +19,8 @@ struct AddonsStep: Step {
     private let follows: @Sendable (Int, Failure?) async -> Void
     private let schedule = SharedValue<AddonSchedule>()
     private let awaitedMinor = SharedValue<Int>()
+    /// Since when kube-proxy has been waiting for its images.
+    private let heldSince = SharedValue<Duration>()
     /// The keys of the add-ons that are tried again before the next pass is due.
     private let unsettled = SharedValue<[String]>()
     /// What a ``PolicyHandover`` has waited for at the last look.
@@ -53,6 +55,19 @@ struct AddonsStep: Step {
 
     func converge(_ observer: any StepObserver) async throws {
         guard let published = try await published() else { return }
+        try await apply(published, observer)
+        heldSince.value = published.awaitedImages == nil ? nil : heldSince.value ?? elapsed()
+        guard !isEssential, let since = heldSince.value, elapsed() - since > .seconds(900) else { return }
+        throw Failure(
+            .transient,
+            code: "proxy-image-awaited",
+            "kube-proxy keeps its image until all API servers have the new release, and all nodes have \(published.awaitedImages?.names.first ?? "")",
+            hint:
+                "see which machines have not taken the generation: kopslite get instances \(source.clusterState.boot.clusterName)"
+        )
+    }
+
+    private func apply(_ published: AddonSource.Set, _ observer: any StepObserver) async throws {
         // kube-proxy follows within the same generation.
         if published.awaitedMinor != awaitedMinor.value { schedule.value = nil }
         awaitedMinor.value = published.awaitedMinor

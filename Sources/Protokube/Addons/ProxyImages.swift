@@ -1,47 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
 import Addons
 import Core
 import KubeAPI
-// SPDX-License-Identifier: Apache-2.0
 import NodeAPI
 import NodeProtocols
 
-/// The images of kube-proxy's DaemonSets, one for each architecture, and whether the nodes have them.
+/// The images that kube-proxy changes to, one for each architecture, and whether the nodes have them.
 struct ProxyImages: Codable, Sendable, Equatable {
     /// kubelet lists only that many, beginning with the largest.
     private static let listed = 50
 
-    private let names: [String]
+    let names: [String]
 
-    init(in objects: [JSONValue]) {
-        names = objects.compactMap { $0.member(at: "spec.template.spec.containers")?.array?.first?["image"]?.string }
+    /// `nil` if the DaemonSets keep their images, or get one from a patch, which no machine fetches beforehand.
+    init?(in objects: [JSONValue], after former: [JSONValue], of config: NodeConfig) {
+        func images(in objects: [JSONValue]) -> [String] {
+            objects.flatMap { $0.member(at: "spec.template.spec.containers")?.array ?? [] }.compactMap {
+                $0["image"]?.string
+            }
+        }
+        let own = config.ofNewMachines
+        names = images(in: objects)
+        guard let given = own.images?["kube-proxy"] ?? own.assets["kube-proxy"]?.image, names.contains(given),
+            !former.isEmpty, !images(in: former).contains(given)
+        else { return nil }
     }
 
-    /// Whether the pods can change to these images, or have to, because a new node lacks the former ones.
-    func canReplace(_ former: ProxyImages, in cluster: any TrialCluster) async throws -> Bool {
-        guard !former.names.isEmpty, !Set(names).isSubset(of: former.names) else { return true }
+    /// Whether every ready node has one of them, or one that has cannot start the former pod, as when it is new.
+    func areDue(in cluster: any TrialCluster) async throws -> Bool {
+        let status: FieldMask = [
+            "images": ["names": .all], "conditions": ["type": .all, "status": .all],
+            "nodeInfo": ["kubeletVersion": .all],
+        ]
         let nodes = try await cluster.items(
             at: "/api/v1/nodes?timeoutSeconds=30",
-            fields: [
-                "status": [
-                    "images": ["names": .all], "conditions": ["type": .all, "status": .all],
-                    "nodeInfo": ["kubeletVersion": .all],
-                ]
-            ]
+            fields: ["metadata": ["name": .all], "status": status]
         )
-        if nodes.contains(where: { are(on: $0) == true && former.are(on: $0) == false }) { return true }
-        return nodes.allSatisfy { node in
-            let isReady = node["status"]?["conditions"]?.array?.contains(["type": "Ready", "status": "True"]) == true
-            let release = node.member(at: "status.nodeInfo.kubeletVersion")?.string ?? ""
-            // The image comes with kubelet at the latest.
-            return !isReady || are(on: node) ?? names.contains { $0.hasSuffix(":\(release)") }
+        let ready = nodes.filter {
+            $0["status"]?["conditions"]?.array?.contains(["type": "Ready", "status": "True"]) == true
+        }
+        if ready.allSatisfy(are) { return true }
+        let equipped = Set(nodes.filter(are).compactMap { $0["metadata"]?["name"]?.string })
+        return try await cluster.items(
+            at: "/api/v1/namespaces/kube-system/pods?labelSelector=k8s-app%3Dkube-proxy",
+            fields: ["spec": ["nodeName": .all], "status": ["containerStatuses": ["state": .all]]]
+        ).contains { pod in
+            let state = pod["status"]?["containerStatuses"]?.array?.first
+            return equipped.contains(pod["spec"]?["nodeName"]?.string ?? "")
+                && state?.member(at: "state.waiting.reason")?.string?.contains("Image") == true
         }
     }
 
-    /// Whether a node has one of them; `nil` if its list may have left it out.
-    private func are(on node: JSONValue) -> Bool? {
+    private func are(on node: JSONValue) -> Bool {
         let images = node["status"]?["images"]?.array ?? []
         let found = images.flatMap { $0["names"]?.array ?? [] }.compactMap(\.string)
         if names.map({ ImageName($0).text }).contains(where: found.contains) { return true }
-        return images.count < Self.listed ? false : nil
+        // A full list may have left it out. It comes with kubelet at the latest.
+        let release = node.member(at: "status.nodeInfo.kubeletVersion")?.string ?? ""
+        return images.count >= Self.listed && names.contains { $0.hasSuffix(":\(release)") }
     }
 }

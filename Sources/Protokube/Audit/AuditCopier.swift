@@ -34,6 +34,8 @@ struct AuditCopier {
         // Earlier files may only be missing because the store had no room for them.
         let first = files.lastIndex { file in own.contains { $0.file == file.id } } ?? 0
         let limit = try room(segments.reduce(0) { $0 + $1.size })
+        // Also before, since a full disk would take nothing.
+        segments = try await archive.prune(segments, to: limit, at: now)
         for (id, descriptor) in files[first...] {
             var offset = own.filter { $0.file == id }.map(\.end).max() ?? 0
             // A busy server would never let it reach the end.
@@ -50,8 +52,7 @@ struct AuditCopier {
                 segments.append(try await archive.add(lines, of: id, endingAt: offset, on: machine, with: key))
             }
         }
-        try await archive.prune(segments, to: limit, at: now)
-        return segments.contains { $0.machine == machine }
+        return try await archive.prune(segments, to: limit, at: now).contains { $0.machine == machine }
     }
 
     private func read(_ descriptor: FileDescriptor, at offset: Int, count: Int) throws -> [UInt8] {

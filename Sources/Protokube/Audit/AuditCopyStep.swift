@@ -28,10 +28,10 @@ struct AuditCopyStep: Step {
     func converge(_ observer: any StepObserver) async throws {
         job.begin { [self] in
             do { try await copy() } catch let error as StoreError {
-                // Other steps report a store that is down.
+                due.value = now() + .seconds(300)
+                // Other steps report a store that is down or full.
                 let isClosed = ["Permission denied", "Read-only file system"].contains { "\(error)".contains($0) }
                 guard error.code == "store-denied" || isClosed else { return }
-                due.value = now() + .seconds(600)
                 denial.value = Failure(
                     .transient,
                     code: AuditArchive.deniedCode,

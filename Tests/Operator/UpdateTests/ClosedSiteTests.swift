@@ -99,10 +99,16 @@ import Testing
         let cut = ended.split(separator: "\n").enumerated().filter { $0.offset != 2 }.map(\.element).joined(
             separator: "\n"
         )
+        let garbled = ended.split(separator: "\n").enumerated().map {
+            $0 == 2 ? String(repeating: "A", count: 64) : String($1)
+        }
         let faults = [
-            cut: "certificate 1 of 1 cannot be read", "/etc/ca.pem": "no certificate",
-            ended + "-----BEGIN PRIVATE KEY-----": "private key",
+            cut: "certificate 1 of 1 cannot be read", garbled.joined(separator: "\n"): "cannot be read",
+            "/etc/ca.pem": "no certificate",
         ]
+        #expect(throws: (any Error).self) {
+            try SampleSpecs.resolved("additionalTrustBundle: '-----BEGIN PRIVATE KEY-----'")
+        }
         for (text, words) in faults { try await Self.trusting(text).refuse(Self.update, "--yes", saying: words) }
     }
 

@@ -73,6 +73,8 @@ struct BundleCommand: ContextCommand {
         if !isNext { console.line("At a new site, run: kopslite create -f \(directory)/cluster.yaml") }
         console.line("Where the cluster runs already, copy \(directory)/assets over its file repository, and run:")
         console.line("  kopslite upgrade cluster \(name) --to \(cluster.kubernetesVersion)")
+        console.line("If its first bundle came from another computer, or from kopslite 0.5.0, first run:")
+        console.line("  kopslite set cluster \(name) spec.assets.bundleKeys=\(key.publicKey)")
     }
 
     private static func absolute(_ path: String) throws -> String {

@@ -43,6 +43,18 @@ extension ResolvedCluster {
 }
 
 extension ClusterCheck {
+    /// The plan looks at the certificates; a key must not even be stored.
+    func trustBundleProblems() -> [SpecProblem] {
+        guard cluster.spec.additionalTrustBundle?.contains("PRIVATE KEY") == true else { return [] }
+        return [
+            SpecProblem(
+                SpecPath("spec", "additionalTrustBundle"),
+                "holds a private key",
+                remedy: "give only the certificates"
+            )
+        ]
+    }
+
     func registryProblems() -> [SpecProblem] {
         let assets = cluster.spec.assets
         return [("containerProxy", assets?.containerProxy), ("containerRegistry", assets?.containerRegistry)]

@@ -71,7 +71,8 @@ package struct ClusterCheck: Sendable {
             cluster.bootstrapperProblems, full.reboots?.problems ?? [], full.drain?.problems ?? [],
             BalancerAddresses(of: full).problems(beside: [:]), nodePortProblems(),
             addonProblems(), issuerProblems(), ContainerdCheck.problems(of: cluster.spec.containerd, in: cluster.spec),
-            egressProxyProblems(), registryProblems(), dnsProblems(), clouds.tasks.problems(of: nil, in: cluster),
+            egressProxyProblems(), registryProblems(), trustBundleProblems(), dnsProblems(),
+            clouds.tasks.problems(of: nil, in: cluster),
         ]
         let problems = all.flatMap { $0 }
         return problems + cluster.document.controlCharacters().besides(problems)

@@ -6,6 +6,7 @@ extension JSONValue {
     private static let contents: Set = [
         "additionalPolicies", "annotations", "configOverride", "content", "inlinePolicy", "manifest", "patch",
         "publicKey", "values", "command", "environment", "externalCoreFile", "tasks", "webhookTemplate",
+        "additionalTrustBundle",
     ]
 
     /// A problem for each name and text of a document with a control character, which could end a line of a unit.

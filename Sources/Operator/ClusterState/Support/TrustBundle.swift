@@ -16,14 +16,7 @@ package struct TrustBundle {
         stated = cluster.cluster.spec.additionalTrustBundle ?? ""
         certificates = stated.components(separatedBy: "-----BEGIN CERTIFICATE-----").dropFirst().map { block in
             let parts = block.components(separatedBy: "-----END CERTIFICATE-----")
-            guard parts.count == 2, let bytes = Data(base64Encoded: parts[0].filter { !$0.isWhitespace }),
-                bytes.count > 4,
-                bytes.starts(with: [
-                    0x30, 0x82, UInt8(truncatingIfNeeded: (bytes.count - 4) >> 8),
-                    UInt8(truncatingIfNeeded: bytes.count - 4),
-                ])
-            else { return nil }
-            return bytes
+            return parts.count == 2 ? Data(base64Encoded: parts[0].filter { !$0.isWhitespace }) : nil
         }
     }
 
@@ -36,20 +29,18 @@ package struct TrustBundle {
     package func warnings(at now: Date) throws -> [String] {
         let remedy =
             "paste the authorities' certificates in PEM, each from its line BEGIN CERTIFICATE to its line END CERTIFICATE"
-        if stated.contains("PRIVATE KEY") {
-            throw CommandFailure("\(Self.field) holds a private key", remedy: "remove it, and \(remedy)")
-        }
         if certificates.isEmpty, stated.contains(where: { !$0.isWhitespace }) {
             throw CommandFailure("\(Self.field) holds no certificate", remedy: remedy)
         }
         return try certificates.enumerated().compactMap { index, bytes in
             let name = "\(Self.field): certificate \(index + 1) of \(certificates.count)"
-            guard let bytes else { throw CommandFailure("\(name) cannot be read", remedy: remedy) }
-            // Machines know more algorithms than this program, such as RSA-PSS.
-            guard
-                case .success(let facts) = Result(catching: { try CertificateInspector.inspect(pem: Self.pem(bytes)) })
-            else {
-                return "\(name) cannot be read by kopslite, so it goes to the machines unchecked"
+            let facts: CertificateFacts
+            do { facts = try CertificateInspector.inspect(pem: bytes.map(Self.pem) ?? "") } catch {
+                // Machines know more algorithms than this program, such as RSA-PSS.
+                guard "\(error)".contains(/unsupported\w+Algorithm/) else {
+                    throw CommandFailure("\(name) cannot be read", remedy: remedy)
+                }
+                return "\(name) has an algorithm that kopslite cannot read, so it goes to the machines unchecked"
             }
             let end = facts.notAfter.formatted(.iso8601.year().month().day())
             return facts.notAfter < now

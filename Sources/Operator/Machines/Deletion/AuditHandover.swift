@@ -36,6 +36,9 @@ package struct AuditHandover {
             var waiting = copying.sorted().filter {
                 board.report(of: "protokube", on: $0)?.isStale(at: world.now) == false
             }
+            for machine in copying.subtracting(waiting).sorted() {
+                progress("warning: protokube does not report on \(machine), so the end of its audit log is lost")
+            }
             for machine in waiting {
                 progress("saving the audit log of \(machine)")
                 try await archive.setRequested(true, of: machine)

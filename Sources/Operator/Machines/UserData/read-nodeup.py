@@ -47,6 +47,8 @@ def signed(name: str) -> Request:
 def read(name: str) -> bytes:
     request = Request(f'{store.geturl()}/{name}', None, {'Authorization': f"Bearer {key['token']}"}) if 'token' in key else signed(name)
     trust = ssl.create_default_context(cadata=base64.b64decode(key.get('authorities', '')).decode() or None)
+    # Since 3.13, Python refuses authorities that nodeup takes.
+    trust.verify_flags &= ~ssl.VERIFY_X509_STRICT
     return bytes(urlopen(request, timeout=30, context=trust).read())
 
 

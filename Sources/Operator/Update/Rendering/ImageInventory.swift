@@ -68,9 +68,15 @@ struct ImageInventory {
         }
     }
 
+    /// A site does not depend on the repository's list, which nobody has signed, and which the next bundle replaces.
+    private func hasBundles(_ resolver: AssetResolver) -> Bool {
+        resolver.hasBundledImages
+            || resolver.base != AssetCatalogue.releaseSite && cluster.cluster.spec.assets?.bundleKeys.isEmpty == false
+    }
+
     /// The archives of an image that bundles have brought.
     func archives(of image: PulledImage, in resolver: AssetResolver) async throws -> [AssetLock.Entry] {
-        guard resolver.hasBundledImages else { return [] }
+        guard hasBundles(resolver) else { return [] }
         var entries: [AssetLock.Entry] = []
         for architecture in cluster.architectures {
             let request = AssetCatalogue.request(forImage: image.source, on: architecture)
@@ -85,7 +91,7 @@ struct ImageInventory {
     ///
     /// With a registry, those are the images that an archive cannot bring into it: by a digest, or for two architectures.
     func completing(_ lock: AssetLock, from resolver: AssetResolver) async throws -> AssetLock {
-        guard resolver.hasBundledImages else { return lock }
+        guard hasBundles(resolver) else { return lock }
         let pause = try KubernetesRelease(cluster.servedVersion.description).pauseImage
         var entries = lock.assets
         for image in try pulled(besides: lock)

@@ -70,13 +70,21 @@ package struct AuditArchive: Sendable {
     /// Deletes the oldest segments beyond a size, and those that have ended more than 30 days ago.
     ///
     /// As many as one machine writes in those days are never too old, since a clock may be wrong.
-    package func prune(_ segments: [AuditSegment], to size: Int, at now: Date) async throws {
-        var total = 0
+    ///
+    /// - Returns: The others.
+    @discardableResult
+    package func prune(_ segments: [AuditSegment], to size: Int, at now: Date) async throws -> [AuditSegment] {
+        var (total, kept) = (0, [AuditSegment]())
         for (newer, segment) in segments.reversed().enumerated() {
             total += segment.size
             let isOld = newer >= 30 * 24 && segment.until < Int(now.timeIntervalSince1970) - 30 * 86400
-            if isOld || total > size { try await store.remove(place(of: segment), when: .always) }
+            if isOld || total > size {
+                try await store.remove(place(of: segment), when: .always)
+            } else {
+                kept.append(segment)
+            }
         }
+        return kept.reversed()
     }
 
     /// The machines that have been asked for the rest of their logs, and have not answered.
