@@ -2,6 +2,7 @@
 import Core
 import EtcdRecords
 import Foundation
+import NodeAPI
 import StateStore
 import SystemPackage
 import TestSupport
@@ -108,7 +109,7 @@ import Testing
         try append(event())
         try await copy()
         let place = try #require(try await store.list(ClusterLayout(clusterName: "c.example").auditSegments()).first)
-        let bytes = try #require(try await store.read(place)?.bytes)
+        let bytes = try #require(await store.read(place)?.bytes)
         #expect(!bytes.contains("private".utf8) && !bytes.contains([0x1F, 0x8B, 8]) && bytes.count < written.count)
         try await store.write(bytes, to: StoreKey("\(place)2"), when: .always)
         await #expect(throws: StoreError.self) { try await self.stored() }

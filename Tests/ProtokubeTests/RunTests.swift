@@ -141,7 +141,7 @@ import Testing
                 "renewals", "pod-routes", "network-policies", "serving-certificates", "node-labels",
                 "addons:bootstrap",
                 "addons:kube-dns",
-                "addons", "audit-copy",
+                "addons",
             ]
         )
         #expect(

@@ -18,7 +18,9 @@ extension NodeConfig {
     ///
     /// nodeup's own kernel settings are not: it drops one only to leave it to kube-proxy.
     package func revocableTasks(among all: [any NodeTask]) -> [any NodeTask] {
-        let names = declaredTasks.union([.service(RegistryBuilder.sandbox)])
+        let names = declaredTasks.union([
+            .service(RegistryBuilder.sandbox), .service(TrustBuilder.service), .file(TrustBuilder.path),
+        ])
         let places =
             [NodePaths.rootLogin, NodePaths.registryHosts, NodePaths.credentialProviders] + NodePaths.runtimePrograms
             + revocableSecrets.map { NodePaths.secrets.appending($0) }

@@ -3,7 +3,7 @@ import Addons
 import Core
 import KubeAPI
 import NodeAPI
-import NodeProtocols
+import NodeOS
 
 /// The images that kube-proxy changes to, one for each architecture, and whether the nodes have them.
 struct ProxyImages: Codable, Sendable, Equatable {

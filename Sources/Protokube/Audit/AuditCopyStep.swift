@@ -1,10 +1,10 @@
+// SPDX-License-Identifier: Apache-2.0
 import Core
 import EtcdManager
 import FoundationEssentials
 import NodeAPI
 import NodeBuilders
 import StateStore
-// SPDX-License-Identifier: Apache-2.0
 import SystemPackage
 
 /// Copies the audit log to the store every hour, and when a command that is about to delete the machine asks for it.

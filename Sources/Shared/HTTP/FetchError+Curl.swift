@@ -47,14 +47,20 @@ extension FetchError {
             return make(.transient, "timeout", hint: "check the network, or use a closer source")
         case CURLE_PEER_FAILED_VERIFICATION where verification == certificateNotYetValid:
             return make(.transient, "tls-not-yet-valid", hint: "check this machine's clock")
+        case CURLE_PEER_FAILED_VERIFICATION where request.identity != nil:
+            return make(.permanent, "tls-untrusted", hint: "trust the CA that issued the server's certificate")
         case CURLE_PEER_FAILED_VERIFICATION:
-            let places = "kopslite reads SSL_CERT_FILE, and machines read spec.additionalTrustBundle"
-            let hint = "trust the CA that issued the server's certificate"
-            return make(.permanent, "tls-untrusted", hint: request.identity == nil ? "\(hint): \(places)" : hint)
-        case CURLE_SSL_CACERT_BADFILE where request.identity == nil:
-            return make(.permanent, "tls-identity-invalid", hint: "name a file of PEM certificates in SSL_CERT_FILE")
-        case CURLE_SSL_CERTPROBLEM, CURLE_SSL_CACERT_BADFILE:
+            return make(
+                .permanent,
+                "tls-untrusted",
+                hint:
+                    "trust the CA that issued the server's certificate: kopslite reads SSL_CERT_FILE, and machines read spec.additionalTrustBundle"
+            )
+        case CURLE_SSL_CERTPROBLEM,
+            CURLE_SSL_CACERT_BADFILE where request.identity != nil:
             return make(.permanent, "tls-identity-invalid", hint: "replace the client certificate and key")
+        case CURLE_SSL_CACERT_BADFILE:
+            return make(.permanent, "tls-identity-invalid", hint: "name a file of PEM certificates in SSL_CERT_FILE")
         case CURLE_OUT_OF_MEMORY: return make(.transient, "out-of-memory", hint: "free memory (free -m)")
         default:
             return make(.transient, "connection-broken", hint: "check the network and the server's log")

@@ -32,6 +32,14 @@ struct RepositoryHTTP: HTTPClient {
         return HTTPResponse(status: 200, body: Array("\(digest)  \(file)\n".utf8))
     }
 
+    /// Only files of this host have contents.
+    func download(_ download: Download) async throws {
+        guard download.url.hasPrefix("file://") else {
+            throw FetchError(.permanent, code: "client-unsupported", "GET \(download.url): this client cannot transfer files")
+        }
+        try await CurlClient().download(download)
+    }
+
     func send(_ request: HTTPRequest) throws -> HTTPResponse {
         requests.add(request.url)
         if let response = try intercept(request) { return response }

@@ -46,8 +46,9 @@ struct CloudFactsTests {
         (boot.platform, boot.placement, boot.hasWarmPool, boot.minimumGeneration) = (
             "c", MachinePlacement(zone: "z"), true, 3
         )
+        boot.trustBundle = "certificate"
         #expect(try JSONDecoder().decode(BootConfig.self, from: JSONEncoder().encode(boot)) == boot)
-        #expect(Mirror(reflecting: boot).children.count == 11, "a new field has to be decoded too")
+        #expect(Mirror(reflecting: boot).children.count == 12, "a new field has to be decoded too")
         let older =
             #"{"store": "s", "clusterName": "c", "instanceGroup": "g", "instance": "i", "address": "a", "trust": [], "awsRegion": "r"}"#
         let decoded = try JSONDecoder().decode(BootConfig.self, from: Data(older.utf8))

@@ -1,8 +1,8 @@
+// SPDX-License-Identifier: Apache-2.0
 package import ClusterAPI
 import Core
 import Crypto
 import Foundation
-// SPDX-License-Identifier: Apache-2.0
 import SystemPackage
 
 /// The key with which an operator signs each file of a bundle; see <doc:0006-mirrors-need-a-witness>.
@@ -46,7 +46,7 @@ package struct BundleKey {
 
     /// The path has the name, the release and the architecture.
     private static func statement(of entry: AssetLock.Entry) -> Data {
-        Data("kopslite bundle 1\n\(entry.path)\n\(entry.sha256)\n".utf8)
+        Data("kopslite-bundle 1\n\(entry.path)\n\(entry.sha256)\n".utf8)
     }
 
     private static func decoded(_ text: some Sequence<UInt8>) -> Data {

@@ -1,5 +1,5 @@
-import ClusterAPI
 // SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
 package import ClusterState
 import Core
 import EtcdRecords

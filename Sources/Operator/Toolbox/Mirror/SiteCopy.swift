@@ -34,7 +34,7 @@ package struct SiteCopy {
         // What is named after the site's own registry is there already.
         try await forEach(
             inventory.images.get().filter { !hasRegistry || $0.source != $0.destination },
-            failing: "fetch"
+            to: "fetch"
         ) { image in
             for architecture in inventory.cluster.architectures {
                 if let archive = inventory.archives[image]?.first(where: { $0.architecture == architecture }) {
@@ -89,7 +89,7 @@ package struct SiteCopy {
     /// Gives the cluster's registry the images that it lacks, from a bundle's archives or else from their own registries.
     package func fillRegistry() async throws {
         let tool = try await ImageTool(of: inventory.cluster.name, in: repository, world)
-        try await forEach(inventory.images.get().filter { $0.source != $0.destination }, failing: "copy") { image in
+        try await forEach(inventory.images.get().filter { $0.source != $0.destination }, to: "copy") { image in
             if try await tool.exists(image.destination) { return progress("\(image.destination)\tunchanged") }
             try await Activity.watching("\(image.source) is being copied") {
                 guard let archive = inventory.archives[image]?.first else {
@@ -108,7 +108,7 @@ package struct SiteCopy {
     /// Tries all images, and then names each that has failed.
     private func forEach(
         _ images: [PulledImage],
-        failing verb: String,
+        to verb: String,
         _ body: (PulledImage) async throws -> Void
     ) async throws {
         var reasons: [String] = []
