@@ -52,6 +52,7 @@ private struct Scene {
         laptop.directory = folder
         laptop.environment.merge(["PATH": folder, "KOPSLITE_CACHE": "\(folder)/cache"]) { $1 }
         site.environment["PATH"] = folder
+        site.keyringDirectory = "\(folder)/keys"
         try await laptop.succeed(
             "create cluster demo.example.com --zones local-a --node-count 1 --kubernetes-version 1.34.0 --etcd-version 3.5.30"
                 + " --set metadata.annotations.kopslite.io/cni-plugins=1.1.1 --file-repository file://\(folder)/official \(options)"
