@@ -35,7 +35,11 @@ struct RepositoryHTTP: HTTPClient {
     /// Only files of this host have contents.
     func download(_ download: Download) async throws {
         guard download.url.hasPrefix("file://") else {
-            throw FetchError(.permanent, code: "client-unsupported", "GET \(download.url): this client cannot transfer files")
+            throw FetchError(
+                .permanent,
+                code: "client-unsupported",
+                "GET \(download.url): this client cannot transfer files"
+            )
         }
         try await CurlClient().download(download)
     }
