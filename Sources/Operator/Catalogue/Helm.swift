@@ -122,8 +122,9 @@ package struct Helm: Sendable {
 
     package func program(since need: String) async throws -> String {
         let named = environment["KOPSLITE_HELM"].flatMap { $0.isEmpty ? nil : $0 }
-        let places = named.map { [$0] } ?? (environment["PATH"] ?? "").split(separator: ":").map { "\($0)/helm" }
-        if let found = places.first(where: FileManager.default.isExecutableFile) { return URL(filePath: found).path }
+        let found =
+            if let named { ProgramSearch.first(of: [named]) } else { ProgramSearch.find("helm", in: environment) }
+        if let found { return found }
         if named == nil, let fetch { return try await fetch(need) }
         throw Failure(
             .permanent,

@@ -166,7 +166,7 @@ import Testing
     @Test("no command prints private keys, secrets or tokens")
     func nothingSecretIsShown() async throws {
         var bench = try await Bench.withGeneration()
-        bench.files["login.json"] = "hunter2-hunter2"
+        bench.files["login.json"] = #"{"auths": {"r": {"password": "hunter2-hunter2"}}}"#
         try await run(bench, "create secret dockerconfig -f login.json --for node \(Self.name)")
         let secrets = try await ClusterRepository(store: bench.store).secrets(of: "demo.example.com")
         let keyset = try await secrets.keyset(KeysetName.kubernetes).keyset

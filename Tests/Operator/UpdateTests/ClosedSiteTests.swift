@@ -132,7 +132,7 @@ import Testing
 
     @Test(arguments: [
         ("", "sub", "https://i#"), (", oidcUsernameClaim: email", "email", ""),
-        (", oidcUsernamePrefix: '-'", "sub", ""),
+        (", oidcUsernamePrefix: '-'", "sub", ""), (", extraArgs: {oidc-signing-algs: ES256}", "sub", "https://i#"),
         (", oidcUsernameClaim: email, oidcUsernamePrefix: 'x:'", "email", "x:"),
     ])
     func usersKeepTheirNamesAndAnonymousRequestsStayOut(fields: String, claim: String, prefix: String) throws {
@@ -157,6 +157,7 @@ import Testing
         ("admissionControlConfigFile: /a", "turns EventRateLimit off"),
         ("authenticationConfigFile: /a", "admits anonymous"),
         ("oidcIssuerURL: 'https://i', oidcClientID: c, oidcCAFile: /a", "admits anonymous"),
+        ("oidcIssuerURL: 'https://i', oidcClientID: c, extraArgs: {oidc-signing-algs: ES256}", "no longer narrows"),
         ("auditPolicyFile: /srv/a", "replaces the default"),
     ])
     func aDefaultThatHasToYieldIsNamed(fields: String, words: String) throws {

@@ -61,9 +61,15 @@ struct CreateSecretCommand: ContextCommand {
     /// More than any secret needs, and small enough to seal in one piece.
     private static let limit = 1 << 20
 
-    private static func hasCredentials(_ bytes: [UInt8]) -> Bool {
-        let entries = (try? JSONValue(parsing: bytes))?["auths"]?.object ?? [:]
-        return entries.values.contains { $0["auth"]?.string != nil || $0["password"]?.string != nil }
+    /// Whether a file of docker's has a login; one that is no JSON would take every login from the machines.
+    private static func hasCredentials(_ bytes: [UInt8], in filename: String) throws -> Bool {
+        guard case .success(.object(let file)) = Result(catching: { try JSONValue(parsing: bytes) }) else {
+            throw CommandFailure(
+                "\(filename) is no JSON object, so nothing was stored",
+                remedy: "pass the config.json that `docker login` writes"
+            )
+        }
+        return (file["auths"]?.object ?? [:]).values.contains { $0["auth"]?.string ?? $0["password"]?.string != nil }
     }
 
     func run(in context: CommandContext) async throws {
@@ -89,6 +95,7 @@ struct CreateSecretCommand: ContextCommand {
                 remedy: "a secret must have between 1 byte and 1 MiB"
             )
         }
+        let lacksLogin = try secret == registryLogin && !Self.hasCredentials(bytes, in: filename)
         let pinned = try await repository.pinned(cluster)
         guard let secret = try await storedName(secret, of: cluster, in: pinned) else {
             return context.console.note(
@@ -101,7 +108,7 @@ struct CreateSecretCommand: ContextCommand {
         let (held, former) = try await FileSecret(secret, of: cluster, in: pinned)
             .write(bytes, for: readers, isForced: force)
         context.console.line((held.isEmpty ? "Created" : "Replaced") + " secret/\(secret)")
-        if secret == registryLogin, !Self.hasCredentials(bytes) {
+        if lacksLogin {
             context.console.note(
                 "Warning: \(filename) has no credentials below \"auths\", so kubelet cannot pull with it; use the"
                     + " config.json that `docker login` writes without a credential helper"

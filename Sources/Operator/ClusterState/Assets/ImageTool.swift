@@ -16,13 +16,7 @@ package struct ImageTool: Sendable {
 
     package init(in world: any World) {
         environment = world.environment
-        let folders = (environment["PATH"] ?? "").split(separator: ":")
-        func find(_ name: String) -> String? {
-            folders.map { "\($0)/\(name)" }.first(where: FileManager.default.isExecutableFile).map {
-                URL(filePath: $0).path
-            }
-        }
-        (skopeo, crane) = (find("skopeo"), find("crane"))
+        (skopeo, crane) = (ProgramSearch.find("skopeo", in: environment), ProgramSearch.find("crane", in: environment))
     }
 
     /// The same with a cluster's login.
@@ -71,6 +65,8 @@ package struct ImageTool: Sendable {
 
     /// Whether a registry has an image; throws unless it has said so, or that it lacks it.
     package func exists(_ image: String) async throws -> Bool {
+        // The distribution specification's codes, and Harbor's and ECR's words; a credential helper can be "not found" too.
+        let absence = /(?i)(manifest|name)[ _]unknown|(artifact|repository) \S+ not found|image not found/
         do {
             try await run(
                 skopeo: ["inspect", "--raw", "docker://\(image)"],
@@ -78,7 +74,7 @@ package struct ImageTool: Sendable {
                 within: .seconds(20)
             )
             return true
-        } catch let failure as Failure where failure.message.contains(/(?i)(manifest|name)[ _]unknown|not[ _]found/) {
+        } catch let failure as Failure where failure.message.contains(absence) {
             return false
         }
     }

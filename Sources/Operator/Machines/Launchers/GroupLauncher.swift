@@ -96,6 +96,15 @@ struct GroupLauncher: Launcher {
         return userData
     }
 
+    /// Since 3.13, Python refuses authorities that nodeup takes. The hook is that of PEP 476.
+    private static let lenience = """
+        import ssl
+        trust = ssl.create_default_context()
+        trust.verify_flags &= ~ssl.VERIFY_X509_STRICT
+        ssl._create_default_https_context = lambda: trust
+
+        """
+
     /// If nodeup is in the store, the script first gets it from there, and then finds it in place.
     private func fetchingNodeup(before script: String, of group: String, _ renderer: MachineRenderer) throws -> String {
         let nodeup = try renderer.requiredNodeup(of: group).asset
@@ -104,7 +113,9 @@ struct GroupLauncher: Launcher {
         else { return script }
         let folder = try renderer.layout.agent(nodeup.sha256)
         let arguments = ([renderer.store, "\(folder)", "\(nodeup.size ?? 0)"] + reader.arguments).map(\.shellQuoted)
-        let program = String(decoding: reader.program, as: UTF8.self)
+        let program =
+            (TrustBundle(of: renderer.cluster).text == nil ? "" : Self.lenience)
+            + String(decoding: reader.program, as: UTF8.self)
         let command = "python3 - \(arguments.joined(separator: " ")) <<'PYTHON'\n\(program)PYTHON\n"
         return script.replacing(
             "\nnodeup=/usr/local/bin/nodeup\n",

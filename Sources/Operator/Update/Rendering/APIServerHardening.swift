@@ -70,15 +70,18 @@ struct APIServerHardening {
             )
         }
         guard let url = flags["oidc-issuer-url"], let client = flags["oidc-client-id"] else { return }
-        guard flags["oidc-signing-algs"] == nil else {
-            return warn(of: "extraArgs", effect, since: "only the flags for OIDC know oidc-signing-algs")
-        }
         var issuer: JSONValue = ["url": .string(url), "audiences": [.string(client)]]
         if let path = flags["oidc-ca-file"] {
             guard let text = text(at: path) else {
                 return warn(of: "oidcCAFile", effect, since: "it is no file of spec.fileAssets")
             }
             issuer["certificateAuthority"] = .string(text)
+        }
+        if flags["oidc-signing-algs"] != nil {
+            warnings.append(
+                "\(Self.section).extraArgs.oidc-signing-algs no longer narrows the algorithms: any asymmetric one with a key of"
+                    + " the issuer's is accepted; to keep that flag in force, set anonymousAuth"
+            )
         }
         let document = standard.overlaid(with: ["jwt": [claims(from: url).overlaid(with: ["issuer": issuer])]])
         flags = flags.filter { !$0.key.hasPrefix("oidc-") }

@@ -97,8 +97,9 @@ struct ImageInventory {
         for image in try pulled(besides: lock)
         where rewrite == nil || image.source.contains("@") || cluster.architectures.count > 1 {
             let found: [AssetLock.Entry]
-            // The plan names an image that the repository cannot answer for.
-            do { found = try await archives(of: image, in: resolver) } catch is Failure { continue }
+            let wasPulled = !resolver.known.isEmpty && !resolver.known.contains { $0.image == image.destination }
+            // An outage changes nothing about a running cluster.
+            do { found = try await archives(of: image, in: resolver) } catch is Failure where wasPulled { continue }
             for var entry in found {
                 let (architecture, name) = (entry.architecture, entry.architecture.qualified("pause"))
                 // Machines import that one first.

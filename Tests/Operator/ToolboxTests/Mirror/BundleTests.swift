@@ -21,7 +21,7 @@ private struct Scene {
         """
         #!/bin/sh
         cd \(folder); PATH=/usr/bin:/bin; echo "$*" >> calls; for word; do from=$to to=$word; done
-        [ ! -e down ] || { echo 'level=fatal msg="connection refused"' >&2; exit 1; }
+        [ ! -e down ] || { echo "level=fatal msg=\\"connection refused$(cat down)\\"" >&2; exit 1; }
         case $to in
             docker-archive:*) to=${to#*:}; echo "$from" > "${to%%:*}" ;;
             *) grep -qs YTpzZWNyZXQ= "${REGISTRY_AUTH_FILE:-login}" || { echo unauthorized >&2; exit 1; }
@@ -153,6 +153,14 @@ private struct Scene {
         try await Scene.using("--set spec.assets.containerRegistry=r.example") { scene in
             try await scene.carry()
             #expect(await scene.site.run(Scene.update).notes.contains("could not ask the registry for r.example/"))
+            try scene.write(": docker-credential-x: executable file not found in PATH", to: "down")
+            #expect(await scene.site.run(Scene.update).notes.contains("could not ask the registry for r.example/"))
+            try FileManager.default.removeItem(atPath: "\(scene.folder)/down")
+            scene.site.files["login.json"] = #"{"auths": {"r.example": {"#
+            await scene.site.refuse(
+                "create secret dockerconfig --name demo.example.com -f login.json",
+                saying: "no JSON"
+            )
             scene.site.files["login.json"] = #"{"auths": {"r.example": {"username": "a", "password": "secret"}}}"#
             try await scene.site.succeed("create secret dockerconfig --name demo.example.com -f login.json")
             #expect(
@@ -169,6 +177,15 @@ private struct Scene {
                 config.assets["kube-proxy"]?.image == "r.example/kube-proxy:v1.34.0" && config.assets["pause"] == nil
             )
             #expect(config.assets["kube-scheduler"] != nil && config.images?.keys.sorted() == ["kube-dns", "pause"])
+        }
+    }
+
+    @Test func anArchiveThatCannotBeLookedUpIsNotTakenForAbsent() async throws {
+        try await Scene.using { scene in
+            try await scene.carry()
+            try scene.write(#"{"assets": []}"#, to: "b/assets/assets.lock.json")
+            try scene.write("<html>", to: "b/assets/\(Self.pause).sha256")
+            await scene.site.refuse(Scene.update, "--yes", saying: Self.pause + ".sha256 contains no SHA-256")
         }
     }
 
