@@ -190,6 +190,7 @@ test-scripts: test-build test-servers
 	@Tests/docs/kops-guides .build/debug
 	@Tests/docs/team .build/debug
 	@Tests/docs/first-hour .build/debug
+	@Tests/docs/kops-corpus .build/debug
 	@Tests/docs/unasked-help .build/debug
 	@Tests/fuzz/command-lines .build/debug
 	@Tests/fuzz/store-life .build/debug

@@ -286,7 +286,8 @@ let operatorTargets: [Target] = [
     library(
         "Operator/Keys",
         [
-            "Clouds", "ClusterAPI", "ClusterState", "Core", "Discovery", "KubeAPI", "NodeAPI", "NodeBuilders", "PKI",
+            "Clouds", "ClusterAPI", "ClusterState", "Core", "Discovery", "Eviction", "KubeAPI", "NodeAPI",
+            "NodeBuilders", "PKI",
             "Platform", "Processes", "StateStore", crypto, cryptoExtras,
         ]
     ),

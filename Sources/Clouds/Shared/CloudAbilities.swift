@@ -34,8 +34,16 @@ package protocol DNSHosting: Cloud {
 
 /// A cloud that can tell in which of the account's public zones a name belongs.
 package protocol ZoneFinding: DNSHosting {
+    /// Whether it is also asked for a cluster that lacks kops' defaults.
+    var offersZones: Bool { get }
     /// The zone with the longest name that contains the cluster's, as `dnsZone` names it; `nil` if there is none.
     func zone(containing clusterName: String, isPrivate: Bool) async throws -> String?
+}
+
+/// A cloud in which a machine's type limits the addresses that its pods can have in the machines' network.
+package protocol PodLimiting: Cloud {
+    /// The most pods for a machine of each group, by the group's name.
+    func podLimits(of cluster: ResolvedCluster) async throws -> [String: Int]
 }
 
 /// A cloud in which a machine's architecture follows from its image.

@@ -115,7 +115,8 @@ struct Runner: Sendable {
 
     private func report(_ error: any Error, in dialect: Dialect) -> Int32 {
         if let failure = error as? CommandFailure {
-            failure.reasons.forEach(complain)
+            let absence = dialect == .kops ? failure.absence.map { "\($0): " } : nil
+            for reason in failure.reasons { complain((absence ?? "") + reason) }
             failure.details.forEach(context.console.note)
             return failure.exitCode
         }

@@ -41,14 +41,18 @@ enum Dialect: String, Sendable {
         in repository: ClusterRepository,
         _ world: any World
     ) async throws -> Declaration {
-        guard self == .kops else { return declaration }
-        let stated = try await KopsConventions.reading(declaration, in: repository)
-        return try await KopsConventions.adding(to: stated, in: repository, now: world.now)
+        let stated = self == .kops ? try await KopsConventions.reading(declaration, in: repository) : declaration
+        return try await KopsConventions.adding(
+            to: stated,
+            in: repository,
+            isCalledAsKops: self == .kops,
+            now: world.now
+        )
     }
 
     /// What to print for a stored cluster.
-    func showing(_ cluster: Cluster, in repository: ClusterRepository) -> Cluster {
-        self == .kops ? KopsConventions.showing(cluster, in: repository) : cluster
+    func showing(_ cluster: Cluster, in repository: ClusterRepository, isFull: Bool = false) throws -> Cluster {
+        self == .kops ? try KopsConventions.showing(cluster, in: repository, isFull: isFull) : cluster
     }
 
     /// Whether a command that is given no cluster takes that of kubectl's context, which it then names first.

@@ -16,6 +16,7 @@ struct KopsDefaults {
         let isSingle =
             flags.isOn("\(cloud.name.uppercased())SingleNodesInstanceGroup") && command.topology.subnets.isEmpty
         draft.hasGroupPerZone = !isSingle
+        draft.statesNetwork = !cloud.has(.regionalSubnets)
         if command.nodeCount ?? 0 == 0 { draft.nodeCount = isSingle ? 1 : draft.zones.count }
         draft.networking = NetworkingSpec(name: network) ?? draft.networking
         if command.topology.dns == nil, command.topology.dnsZone == nil { draft.topology.dns = .unpublished }

@@ -170,7 +170,8 @@ struct TopologyOptions: ParsableArguments {
                 at: CloudPlace(region: region, settings: draft.machines.cluster),
                 for: repository
             )
-            draft.topology.dnsZone = try await (cloud as? any ZoneFinding)?.zone(
+            guard let finder = cloud as? any ZoneFinding, finder.offersZones else { return }
+            draft.topology.dnsZone = try await finder.zone(
                 containing: draft.name,
                 isPrivate: true
             )

@@ -20,9 +20,9 @@ struct ObjectPrinter {
 
     /// Prints stored objects; in JSON, which scripts edit, each has the version that it may replace.
     func stored(_ objects: [APIObject], in repository: ClusterRepository, format: OutputFormat) throws {
-        let shown = objects.map { object in
+        let shown = try objects.map { object in
             var shown = object
-            if case .cluster(let cluster) = object { shown = .cluster(dialect.showing(cluster, in: repository)) }
+            if case .cluster(let cluster) = object { shown = .cluster(try dialect.showing(cluster, in: repository)) }
             if format == .json { shown.metadata.resourceVersion = object.resourceVersion }
             return shown
         }

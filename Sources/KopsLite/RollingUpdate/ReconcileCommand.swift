@@ -70,6 +70,9 @@ struct ReconcileClusterCommand: ContextCommand {
         let outcome = try await reconciliation.roll(observer: rollout.observer(of: name, in: context)) {
             console.line($0)
         }
+        if outcome == .completed, !cloudonly {
+            try await context.renewPods(of: reconciliation.changes.request.cluster, in: repository)
+        }
         console.line(
             outcome == .completed
                 ? "Your cluster \(name) is up to date\(cloudonly ? "" : " and ready")"

@@ -2,6 +2,7 @@
 import ArgumentParser
 import ClusterAPI
 import ClusterState
+import Keys
 import Machines
 import Rollout
 
@@ -100,11 +101,19 @@ struct RollingUpdateClusterCommand: ContextCommand {
             guard !plan.isEmpty else { throw CommandFailure(reason, remedy: "try again, or do without: --cloudonly") }
             console.note("warning: \(reason)")
         }
-        guard !plan.isEmpty else { return console.line("No rolling-update required.") }
+        let isWhole = yes && !cloudonly && selection.groups.isEmpty && selection.roles.isEmpty
+        guard !plan.isEmpty else {
+            if isWhole { try await context.renewPods(of: update.cluster, in: target.repository(in: context)) }
+            return console.line("No rolling-update required.")
+        }
         console.line(plan.text)
         console.line()
         guard yes else { return console.line("Must specify --yes to rolling-update.") }
-        console.line(try await update.run(plan, observer: observer).text(for: name, options: options()))
+        let outcome = try await update.run(plan, observer: observer)
+        if isWhole, outcome == .completed {
+            try await context.renewPods(of: update.cluster, in: target.repository(in: context))
+        }
+        console.line(try outcome.text(for: name, options: options()))
     }
 
     private func options() throws -> RolloutOptions {
@@ -114,5 +123,13 @@ struct RollingUpdateClusterCommand: ContextCommand {
         (options.isForced, options.isCloudOnly) = (force, cloudonly)
         options.reboots = reboot
         return options
+    }
+}
+
+extension CommandContext {
+    /// Called as kops, a rolling update leaves no pod with a key that is being rotated.
+    func renewPods(of cluster: ResolvedCluster, in repository: ClusterRepository) async throws {
+        guard dialect == .kops else { return }
+        try await PodRenewal(of: cluster, in: repository, world).run { console.line($0) }
     }
 }

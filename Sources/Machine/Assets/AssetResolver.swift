@@ -89,9 +89,27 @@ package struct AssetResolver {
 
     /// Finds a file by its path; `nil` if the repository lacks it.
     package func resolve(_ request: Request) async throws -> AssetLock.Entry? {
+        // A recalled lock says in which layout the repository has a file.
+        if let found = locked.first(where: { $0.path == request.pathInKopsMirror }) {
+            return entry(request.name, found.path, sha256: found.sha256, size: found.size, image: request.image)
+        }
+        if let entry = try await resolve(exactly: request) { return entry }
+        guard let path = request.pathInKopsMirror, base != AssetCatalogue.releaseSite, locked.isEmpty || !known.isEmpty,
+            !lacking.contains(request.path)
+        else { return nil }
+        var other = request
+        other.path = path
+        return try await resolve(exactly: other)
+    }
+
+    private func resolve(exactly request: Request) async throws -> AssetLock.Entry? {
         let found = locked.first { $0.path == request.path }
         if case .stated(_, let sha256)? = request.origin, found?.sha256 != sha256 { return nil }
-        if request.origin != nil, lacking.contains(request.path) { return nil }
+        if request.origin != nil || locked.contains(where: { $0.path.hasPrefix(Request.kopsReleases) }),
+            lacking.contains(request.path)
+        {
+            return nil
+        }
         var sha256 = found?.sha256
         if sha256 == nil { sha256 = try await digestInRepository(of: request.path) }
         return sha256.map { entry(request.name, request.path, sha256: $0, size: found?.size, image: request.image) }
@@ -293,7 +311,13 @@ extension AssetResolver {
             if let entry = try await resolve(request) { entries[request.name] = entry } else { absent.append(request) }
         }
         try refuseMissingRelease(among: absent, of: requests)
-        for request in absent {
+        // kops pulls the images of Kubernetes, so its mirrors lack their archives.
+        let isOfKops = entries.values.contains { $0.path.hasPrefix(Request.kopsReleases) }
+        for var request in absent {
+            if isOfKops, request.release != nil {
+                let url = "\(AssetCatalogue.releaseSite)/\(request.path)"
+                request.origin = .project(url: url, digests: url + ".sha256")
+            }
             var entry: AssetLock.Entry?
             switch request.origin {
             case .project(let url, let digests) where !isSealed:
@@ -336,7 +360,18 @@ extension AssetResolver {
 extension AssetResolver.Request {
     /// The file as found outside the repository.
     package func entry(sha256: String, size: Int64? = nil, at source: String) -> AssetLock.Entry {
-        AssetLock.Entry(name: name, sha256: sha256, size: size, path: path, sources: [source], roles: [])
+        AssetLock.Entry(name: name, sha256: sha256, size: size, path: path, sources: [source], image: image, roles: [])
+    }
+
+    fileprivate static let kopsReleases = "release/"
+
+    /// Where `kops get assets --copy` puts the file, which is at the path of its official URL.
+    fileprivate var pathInKopsMirror: String? {
+        switch origin {
+        case .project(let url, _): url.split(separator: "/").dropFirst(2).joined(separator: "/")
+        case .stated, .installation: nil
+        case nil: release.map { _ in Self.kopsReleases + path }
+        }
     }
 
     /// The release of Kubernetes that the file is part of; `nil` for those of other projects.

@@ -13,6 +13,10 @@ struct AddonSubject {
     let spec: JSONValue
     /// The parameters that the cloud has given.
     var found: [String: String] = [:]
+    /// The versions of the add-ons that it runs, by their names.
+    var published: [String: String] = [:]
+    /// Whether kops has installed its add-ons.
+    var isFromKops = false
 
     init(_ cluster: Cluster, groups: [InstanceGroup], rules: any CloudRules, account: String) {
         self.cluster = cluster
@@ -49,7 +53,7 @@ struct AddonSubject {
             "name": .string(cluster.metadata.name), "minor": .int(kubernetes.minor), "replicas": .int(replicas),
             "subnets": .int(cluster.spec.subnets.count), "kubeProxy": .bool(!cluster.spec.omitsKubeProxy),
             "tolerations": tolerations(besides: []), "apiPort": .int(cluster.spec.apiPort),
-            "hasNodeBalancer": .bool(cluster.spec.hasNodeBalancer),
+            "hasNodeBalancer": .bool(cluster.spec.hasNodeBalancer), "kopsDefaults": .bool(cluster.hasKopsDefaults),
         ]
         let others = JSONValue.object(addons.reduce(into: [:]) { $0[$1] = true })
         return ["spec": spec, "cloud": cloud, "cluster": facts, "addons": others, "scaling": scaling]

@@ -93,7 +93,7 @@ extension Catalogue {
         ]
         dns["spreadsOverZones"] = .bool(cluster.heritage != nil)
         dns["apiRewrite"] =
-            cluster.heritage == nil
+            cluster.heritage == nil && !cluster.cluster.hasKopsDefaults
             ? JSONValue.null : .string(apiRewrite(of: cluster.name, in: config.network.dnsDomain))
         let kubeProxy = KubeProxySettings(
             config: config,
@@ -118,7 +118,7 @@ extension Catalogue {
         for (name, text) in optional { proxy[name] = text.map(JSONValue.string) ?? JSONValue.null }
         return Interpolator(parameters: [
             "spec": spec.document, "alwaysAllow": .bool(spec.authorization?.alwaysAllow != nil), "dns": dns,
-            "proxy": proxy,
+            "proxy": proxy, "kopsDefaults": .bool(cluster.cluster.hasKopsDefaults),
         ])
     }
 }

@@ -56,16 +56,22 @@ package final class Catalogue: Sendable {
     ///   - cluster: The cluster.
     ///   - account: The ID of its account in the cloud.
     ///   - found: The parameters that the cloud has given.
+    ///   - published: The add-ons that it runs.
     ///   - keepsDefault: Whether it gets an add-on that is on by default, given its name, if its spec is silent.
     /// - Returns: The add-ons, in the order of their names.
     package func addons(
         of cluster: ResolvedCluster,
         account: String = unknownAccount,
         found: [String: String] = [:],
+        published: AddonIndex? = nil,
         keepsDefault: (String) -> Bool
     ) -> [CatalogueAddon] {
         var subject = AddonSubject(cluster.cluster, groups: cluster.groups, rules: cluster.rules, account: account)
         subject.found = found
+        subject.isFromKops = cluster.takeover != nil || cluster.heritage != nil
+        for entry in entries {
+            subject.published[entry.name] = published?.addons[Addon.Origin.catalogue.key(of: entry.name)]?.version
+        }
         return chosen(for: subject, keepsDefault: keepsDefault).compactMap(\.addon).sorted { $0.name < $1.name }
     }
 

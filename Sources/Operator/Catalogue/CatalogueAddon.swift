@@ -20,6 +20,12 @@ package struct CatalogueAddon: Sendable {
     package let recipe: JSONValue
     /// The settings that cannot be changed once it runs.
     package let fixed: [String: String]
+    /// The add-on at the release that comes next, should the files of this one not be had; at most one.
+    package private(set) var fallbacks: [CatalogueAddon] = []
+    /// Why it is not at a better release.
+    package private(set) var advice: String?
+    /// The field in which to name its release, if the right one follows from the one that runs.
+    package private(set) var openVersionField: String?
     let refusals, warnings: [SpecProblem]
     private let override: AddonOverride?
     private let parse: ManifestParser
@@ -27,12 +33,35 @@ package struct CatalogueAddon: Sendable {
     /// Returns `nil` if the entry has no release for the cluster.
     init?(_ entry: CatalogueEntry, for subject: AddonSubject, _ parameters: JSONValue, parse: @escaping ManifestParser)
     {
-        let settings = entry.settings(in: subject.spec)
-        let override = subject.cluster.spec.override(of: entry.name)
         // Without a pattern for other releases, a setting `version` only names the tag of an image.
-        let stated = entry.document["otherReleases"] == nil ? nil : settings["version"]?.scalarText
-        guard let release = entry.release(override?.version ?? stated, for: subject.kubernetes) else { return nil }
+        let setting =
+            entry.document["otherReleases"] == nil ? nil : entry.settings(in: subject.spec)["version"]?.scalarText
+        if let stated = subject.cluster.spec.override(of: entry.name)?.version ?? setting {
+            guard let release = entry.release(stated) else { return nil }
+            self.init(entry, at: release, for: subject, parameters, parse: parse)
+            return
+        }
+        let choice = ReleaseChoice(of: entry, for: subject)
+        guard let release = choice.releases.first else { return nil }
+        self.init(entry, at: release, for: subject, parameters, parse: parse)
+        fallbacks = choice.releases.dropFirst().map { Self(entry, at: $0, for: subject, parameters, parse: parse) }
+        advice = choice.advice
+        if entry.needsConsecutiveMinors, !subject.isFromKops {
+            openVersionField = entry.versionField(in: subject.cluster.spec)
+        }
+    }
+
+    private init(
+        _ entry: CatalogueEntry,
+        at release: JSONValue,
+        for subject: AddonSubject,
+        _ parameters: JSONValue,
+        parse: @escaping ManifestParser
+    ) {
         var interpolator = Interpolator(parameters: parameters)
+        let kops = subject.cluster.hasKopsDefaults ? interpolator.filled(entry.document["kopsSettings"]) : .none
+        let settings = entry.settings(in: subject.spec, kops: kops)
+        let override = subject.cluster.spec.override(of: entry.name)
         interpolator.parameters["settings"] = settings
         interpolator.parameters["release"] = release
         interpolator.parameters["notices"] = entry.notices(in: override)

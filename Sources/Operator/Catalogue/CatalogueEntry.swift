@@ -36,11 +36,14 @@ struct CatalogueEntry: Sendable {
     }
 
     /// What a spec states, with the defaults.
-    func settings(in spec: JSONValue) -> JSONValue {
+    ///
+    /// Those of `kops` come first; one in a nested object holds only if the spec has that object.
+    func settings(in spec: JSONValue, kops: JSONValue? = .none) -> JSONValue {
         var settings: JSONValue = [:]
         for (name, value) in defaults {
             let parts = name.split(separator: ".").map(String.init)
-            let stated = spec.member(at: "\(field).\(name)")
+            let hasParent = parts.count == 1 || spec.member(at: "\(field).\(parts[0])") != .none
+            let stated = spec.member(at: "\(field).\(name)") ?? (hasParent ? kops?[name] : .none)
             if parts.count > 1, settings[parts[0]]?.object == nil { settings[parts[0]] = [:] }
             if parts.count > 1 {
                 settings[parts[0]]?[parts[1]] = stated ?? value
@@ -91,18 +94,12 @@ struct CatalogueEntry: Sendable {
         }
     }
 
-    /// The release with a version, or else the first for a release of Kubernetes; `nil` if there is none.
-    func release(_ version: String?, for kubernetes: KubernetesVersion) -> JSONValue? {
-        let wanted = version.map(Self.bare)
-        let found = releases.first { release in
-            guard let wanted else {
-                return VersionRange(release["kubernetes"]?.string ?? "")?.contains(kubernetes.release) == true
-            }
-            return Self.bare(release["version"]?.string ?? "") == wanted
-        }
-        if let found { return found }
+    /// The release with a version; `nil` if there is none.
+    func release(_ version: String) -> JSONValue? {
+        let wanted = Self.bare(version)
+        if let found = releases.first(where: { Self.bare($0["version"]?.string ?? "") == wanted }) { return found }
         // Any other version becomes part of a URL, so it has to look like one.
-        guard let wanted, KubernetesVersion(reported: wanted) != nil, FlagRule.consists(wanted, of: ".-") else {
+        guard KubernetesVersion(reported: wanted) != nil, FlagRule.consists(wanted, of: ".-") else {
             return .none
         }
         return Interpolator(parameters: ["version": .string(wanted)]).filled(document["otherReleases"])
@@ -124,7 +121,9 @@ struct CatalogueEntry: Sendable {
 
     /// Its releases, for a remedy.
     var offer: String {
-        releases.map { "\($0["version"]?.string ?? "") for Kubernetes \($0["kubernetes"]?.string ?? "")" }.joined(
+        releases.filter { $0["former"] != true }.map {
+            "\($0["version"]?.string ?? "") for Kubernetes \($0["kubernetes"]?.string ?? "")"
+        }.joined(
             separator: ", "
         )
     }

@@ -6,7 +6,8 @@ import Core
 extension Catalogue: AddonRules {
     package func problems(in check: ClusterCheck) -> [SpecProblem] {
         guard let subject = Self.subject(of: check) else { return [] }
-        let refusals = chosen(for: subject) { _ in false }.flatMap { entry, addon in
+        let hasDefaults = check.cluster.hasKopsDefaults
+        let refusals = chosen(for: subject) { _ in hasDefaults }.flatMap { entry, addon in
             addon?.refusals ?? [Self.missingRelease(of: entry, for: subject)]
         }
         let unreadable = unreadableEntries.map {
@@ -51,7 +52,10 @@ extension Catalogue: AddonRules {
             spec.addonSettings, spec.kubeDNS?.addonSettings, spec.networking?.addonSettings,
             spec.cloudSettings.part("cloudConfig"),
         ]
-        guard !spec.addonOverrides.isEmpty || stated.contains(where: { $0?.values.isEmpty == false }) else {
+        guard
+            check.cluster.hasKopsDefaults || !spec.addonOverrides.isEmpty
+                || stated.contains(where: { $0?.values.isEmpty == false })
+        else {
             return nil
         }
         let cluster = Cluster(metadata: check.cluster.metadata, spec: spec)
@@ -64,7 +68,13 @@ extension Catalogue: AddonRules {
             subject.cluster.spec.override(of: entry.name)?.version
             ?? entry.settings(in: subject.spec)["version"]?.scalarText
         let lack = version.map { "no release \($0)" } ?? "no release for Kubernetes \(subject.kubernetes)"
-        return SpecProblem(entry.path, "the catalogue has \(lack) of \(entry.name)", remedy: "it has \(entry.offer)")
+        let waiver =
+            entry.isDefault && version == nil ? "; to do without it, give it enabled: false in spec.addonOverrides" : ""
+        return SpecProblem(
+            entry.path,
+            "the catalogue has \(lack) of \(entry.name)",
+            remedy: "it has \(entry.offer)\(waiver)"
+        )
     }
 
     private func settingProblems(of subject: AddonSubject) -> [SpecProblem] {

@@ -20,10 +20,10 @@ package enum CurrentRelease: CaseIterable, Sendable {
     /// etcd 3.4 is left out, since its official archives cannot restore a backup.
     private var releases: [String] {
         switch self {
-        case .containerd: ["2.3.8", "2.2.10", "2.1.9", "2.0.14", "1.7.36", "1.6.39"]
-        case .runc: ["1.4.4", "1.5.1", "1.3.6", "1.2.9", "1.1.15"]
-        case .cniPlugins: ["1.9.1", "1.8.0", "1.7.1", "1.6.2", "1.5.1", "1.4.1", "1.1.1"]
-        case .etcd: ["3.6.18", "3.5.35", "3.7.5"]
+        case .containerd: ["2.3.9", "2.4.4", "2.2.10", "2.1.9", "2.0.15", "1.7.36", "1.6.39"]
+        case .runc: ["1.4.5", "1.6.1", "1.5.4", "1.3.7", "1.2.9", "1.1.15"]
+        case .cniPlugins: ["1.9.1", "1.10.0", "1.8.0", "1.7.1", "1.6.2", "1.5.1", "1.4.1", "1.1.1"]
+        case .etcd: ["3.6.18", "3.5.37", "3.7.5"]
         }
     }
 
@@ -32,9 +32,9 @@ package enum CurrentRelease: CaseIterable, Sendable {
     /// What a new cluster tries in turn, since a file repository may have been filled for an earlier release of kopslite.
     package var candidates: [String] {
         switch self {
-        case .containerd: [version, "2.3.7", "2.3.4"]
-        case .etcd: [version, "3.5.35", "3.5.34"]
-        case .runc: [version, "1.4.3"]
+        case .containerd: [version, "2.3.8", "2.3.7", "2.3.4"]
+        case .etcd: [version, "3.5.37", "3.5.35", "3.5.34"]
+        case .runc: [version, "1.4.4", "1.4.3"]
         case .cniPlugins: [version]
         }
     }

@@ -22,13 +22,13 @@ extension KeysetChange {
                     + " applied the last change"
             )
         }
-        guard trust.restarts.isEmpty else {
+        guard trust.stale.isEmpty else {
             throw CommandFailure(
                 reasons: [
                     "these pods started before they had the certificate of keypair \(pair.id), and trust only the old"
                         + " one; restart them:"
                 ],
-                details: trust.restarts.map { "    \($0)" } + [
+                details: PodOwner.restarts(of: trust.stale).map { "    \($0)" } + [
                     "then promote the keypair again, or pass --force to cut these pods off from the API server"
                 ]
             )
@@ -57,11 +57,11 @@ extension KeysetChange {
                     ]
             )
         }
-        guard use.restarts.isEmpty else {
+        guard use.stale.isEmpty else {
             let end = ((successor ?? now) + TokenUse.lifetime).formatted(.iso8601)
             throw CommandFailure(
                 reasons: ["these pods may use tokens signed by keypair \(id); restart them:"],
-                details: use.restarts.map { "    \($0)" }
+                details: PodOwner.restarts(of: use.stale).map { "    \($0)" }
                     + [
                         "or wait until \(end), when kubelet has renewed all of them, or pass --force to invalidate the"
                             + " tokens"
@@ -72,7 +72,7 @@ extension KeysetChange {
 
     /// Since when a keypair has signed without interruption, by the time of the first such generation; `nil` if it does
     /// not sign.
-    private func signing(since id: String) async throws -> Date? {
+    func signing(since id: String) async throws -> Date? {
         var since: String?
         for generation in try await repository.generations(of: cluster.name).history() {
             guard let config = try await generation.controlPlaneNode(), config.signingPairs[name] == id else { break }

@@ -11,8 +11,8 @@ import Foundation
 struct PodTrust {
     /// The namespaces that do not have the certificate yet.
     let behind: [String]
-    /// The `kubectl` commands that restart pods started before they had the certificate.
-    let restarts: [String]
+    /// The pods that started before they had the certificate.
+    let stale: [JSONValue]
 
     /// How long kubelet may take to update the file in a running pod, in seconds.
     private static let delay: TimeInterval = 120
@@ -31,12 +31,10 @@ struct PodTrust {
         }
         behind = namespaces.filter { $0["metadata"]?["deletionTimestamp"] == nil }
             .compactMap { $0["metadata"]?["name"]?.string }.filter { told[$0] == nil }.sorted()
-        restarts = Set(
-            pods.filter { pod in
-                guard let since = told[pod["metadata"]?["namespace"]?.string ?? ""] else { return false }
-                return Self.usesAccount(pod) && Self.began(pod, before: since)
-            }.map { PodOwner(of: $0).restart }
-        ).sorted()
+        stale = pods.filter { pod in
+            guard let since = told[pod["metadata"]?["namespace"]?.string ?? ""] else { return false }
+            return Self.usesAccount(pod) && Self.began(pod, before: since)
+        }
     }
 
     /// When an object was last written; the distant future if the server does not say.
@@ -65,6 +63,9 @@ struct PodTrust {
 struct PodOwner {
     /// The command that replaces the pod by a new one.
     let restart: String
+
+    /// The `kubectl` commands that restart some pods.
+    static func restarts(of pods: [JSONValue]) -> [String] { Set(pods.map { Self(of: $0).restart }).sorted() }
 
     init(of pod: JSONValue) {
         let metadata = pod["metadata"]

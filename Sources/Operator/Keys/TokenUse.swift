@@ -12,8 +12,8 @@ import PKI
 struct TokenUse {
     /// The `kubectl` commands that have the tokens in Secrets signed again.
     let renewals: [String]
-    /// The `kubectl` commands that restart pods whose tokens the keypair may have signed.
-    let restarts: [String]
+    /// The pods whose tokens the keypair may have signed.
+    let stale: [JSONValue]
 
     /// How long kubelet takes to renew every pod's token once another keypair signs, in seconds.
     static let lifetime: TimeInterval = 3600
@@ -41,15 +41,19 @@ struct TokenUse {
         }.sorted()
         let end = (successor ?? now) + Self.lifetime
         guard now < end else {
-            restarts = []
+            stale = []
             return
         }
         let pods = try await api.items(at: "/api/v1/pods")
         // Each API server signs with the new keypair only after its restart, and they restart one after the other.
         let servers = pods.filter { $0["metadata"]?["labels"]?["component"]?.string == "kube-apiserver" }
         let change = ([successor ?? .distantFuture] + servers.compactMap(KubeTime.start(of:))).max() ?? .distantFuture
-        let old = pods.filter { (KubeTime.start(of: $0) ?? .distantPast) < change && Self.hasToken($0) }
-        restarts = Set(old.map { PodOwner(of: $0).restart }).sorted()
+        stale = pods.filter { pod in
+            let (phase, start) = (pod["status"]?["phase"]?.string, KubeTime.start(of: pod))
+            // A pod that has ended, or that no kubelet has taken yet, uses no token.
+            let isIdle = phase == "Succeeded" || phase == "Failed" || phase == "Pending" && start == nil
+            return !isIdle && start ?? .distantPast < change && Self.hasToken(pod)
+        }
     }
 
     /// Whether kubelet requests a token for the pod.

@@ -23,6 +23,11 @@ extension KopsCluster {
                 "kops' kubenet has routes in the VPC where kopslite has tunnels, so old and new pods would not connect; \(anew)"
             )
         }
+        if has("etcdClusters")?.array?.contains(where: { $0["name"] == "cilium" }) == true
+            || has("networking.cilium.etcdManaged") == true
+        {
+            lines.append("Cilium has an etcd of its own, whose identities its new agents would not know; \(anew)")
+        }
         if has("authentication") != nil {
             lines.append(
                 "spec.authentication needs files that kops puts on its control planes; remove it under kops until the commit"

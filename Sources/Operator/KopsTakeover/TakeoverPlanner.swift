@@ -178,7 +178,7 @@ struct TakeoverPlanner {
         let resolver = AddonResolver(cluster: cluster, earlier: nil, world: world, account: account)
         plan.addons.updateValue(nil, forKey: "kube-dns")
         plan.keptOfAddons += try specs.keepDNS(as: theirs, in: cluster)
-        for addon in resolver.chosen {
+        for addon in try await resolver.available().addons {
             var objection: String? = "its spec says so"
             do {
                 if addon.isManaged {

@@ -30,6 +30,8 @@ package struct ClusterDraft {
     package var deepImage: String?
     /// The machines' network, if the operator chose one.
     package var chosenNetwork: IPv4CIDR?
+    /// Whether the spec names the default network too.
+    package var statesNetwork = true
     /// The address that the API servers of a bare-metal cluster share.
     package var apiAddress: String?
     /// The name server of the DNS zone, if that is not in the cloud.
@@ -108,6 +110,7 @@ package struct ClusterDraft {
             in: cloud,
             zones: zones + (topology.controlPlaneZones ?? []).filter { !zones.contains($0) }
         )
+        if !statesNetwork { spec.networkCIDR = chosenNetwork }
         var metadata = ObjectMeta(name: name)
         metadata.annotations[Cluster.apiAddressAnnotation] = apiAddress
         metadata.annotations[Cluster.dnsServerAnnotation] = dnsServer

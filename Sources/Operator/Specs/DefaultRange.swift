@@ -53,24 +53,25 @@ package enum DefaultRange {
         over stored: JSONValue?,
         in repository: ClusterRepository
     ) async throws -> APIObject {
-        guard case .cluster(var cluster) = object, let cloud = repository.providers.of(cluster),
+        guard case .cluster(let cluster) = object, let cloud = repository.providers.of(cluster),
             isOpen(in: cluster, cloud)
         else { return object }
         if let stored {
             let range = stored.member(at: "spec.nonMasqueradeCIDR")?.string.flatMap { IPv4CIDR($0) }
-            if range != ClusterSpec.standardNonMasqueradeCIDR { cluster.spec.nonMasqueradeCIDR = range }
-            return .cluster(cluster)
+            guard range != ClusterSpec.standardNonMasqueradeCIDR else { return object }
+            return .cluster(try cluster.editing { $0.spec.nonMasqueradeCIDR = range })
         }
         let name = cluster.metadata.name
         let layout = ClusterLayout(clusterName: name)
+        var range: IPv4CIDR?
         if try await !repository.store.list(layout.generations()).isEmpty {
             let pods = try await CurrentConfiguration(of: name, in: repository)?.nodes.values.first?.network.podCIDR
-            cluster.spec.nonMasqueradeCIDR = first { $0.subnet(addingBits: 1, number: 1)?.description == pods }
+            range = first { $0.subnet(addingBits: 1, number: 1)?.description == pods }
         } else if try await repository.store.list(layout.etcd()).isEmpty {
             // Otherwise etcd has Nodes and Services, whose addresses a new range would contradict.
-            cluster = adding(to: cluster, in: cloud)
+            range = adding(to: cluster, in: cloud).spec.nonMasqueradeCIDR
         }
-        return .cluster(cluster)
+        return .cluster(try cluster.editing { $0.spec.nonMasqueradeCIDR = range })
     }
 
     private static func isOpen(in cluster: Cluster, _ cloud: any CloudRules) -> Bool {

@@ -64,7 +64,7 @@ package struct Replacement {
             let found = try await repository.store.read(key)
             let stored = found.flatMap(Self.document)
             let ranged = try await DefaultRange.completing(stated, over: stored, in: repository)
-            let object = KopsConventions.keeping(in: ranged, from: stored)
+            let object = try KopsConventions.keeping(in: ranged, from: stored)
             let record = try await AppliedRecord(of: key, in: repository.store)
             if force != .everything {
                 if found == nil, case .cluster = object { throw files.missingCluster(in: repository.store) }
@@ -77,7 +77,7 @@ package struct Replacement {
             let version = files.versions[object.reference].flatMap { $0.isEmpty ? nil : $0 }
             if let version, let found, force != .everything { try refuse(object, madeFrom: version, unlessOver: found) }
             let base = force == .everything || version != nil ? nil : record.base(for: author)
-            let merge = try add(object, from: base, over: found, at: key)
+            let merge = try add(object, from: base.map { AddedFields.aligning($0, with: stored) }, over: found, at: key)
             let foreign = merge.conflicts.filter { !record.isOwn($0, of: author) }
             conflicts += foreign.map { "\(object.reference): \($0.line)" }
             let kept = FieldChange.between(object.document, and: merge.merged)
@@ -108,7 +108,7 @@ package struct Replacement {
         self.repository = repository
         try changed.refuse(unlessNamedLike: original)
         let ranged = try await DefaultRange.completing(changed, over: original.document, in: repository)
-        let kept = KopsConventions.keeping(in: ranged, from: original.document)
+        let kept = try KopsConventions.keeping(in: ranged, from: original.document)
         let declaration = Declaration(clusterName: clusterName, objects: [kept])
         let key = try declaration.key(of: changed)
         guard let found = try await repository.store.read(key) else {

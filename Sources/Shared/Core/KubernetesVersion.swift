@@ -19,7 +19,7 @@ public struct KubernetesVersion: Sendable, Hashable, Comparable, CustomStringCon
     /// The default release of `create cluster`, which is also the newest of the channel `stable`.
     public static let standard = Self(major: 1, minor: 37, patch: 3)
     /// The supported minor releases.
-    public static let supportedMinors = 20...37
+    public static let supportedMinors = 20...38
     /// The first minor release without dockershim, which requires containerd.
     public static let firstMinorWithoutDocker = 24
 

@@ -25,7 +25,7 @@ import Testing
         #expect(!release.hasPodInfraContainerImageFlag)
     }
 
-    @Test(arguments: ["1.19.16", "1.38.0", "1.0.0"])
+    @Test(arguments: ["1.19.16", "1.39.0", "1.0.0"])
     func otherMinorsAreRefused(text: String) {
         #expect(code { try KubernetesRelease(text) } == "kubernetes-version-unsupported")
     }

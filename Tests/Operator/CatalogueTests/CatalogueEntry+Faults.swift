@@ -9,10 +9,11 @@ extension CatalogueEntry {
     /// The members that are taken as they are, and those that are filled in.
     private static let fixedMembers: Set<String> = [
         "choices", "clouds", "consecutiveMinors", "default", "field", "files", "name", "notices", "releases", "reloads",
-        "settings", "source", "withoutProtocols",
+        "settings", "source", "unpublished", "withoutProtocols",
     ]
     private static let filledMembers: Set<String> = [
-        "chart", "fixed", "namespace", "needs", "objects", "patches", "provides", "refusals", "replace", "use",
+        "chart", "fixed", "kopsSettings", "namespace", "needs", "objects", "patches", "provides", "refusals", "replace",
+        "use",
         "values",
         "warnings",
     ]
@@ -35,6 +36,8 @@ extension CatalogueEntry {
                 found.append("an entry has no member \(member)")
             }
         }
+        let strange = (document["kopsSettings"]?.object ?? [:]).keys.filter { defaults[$0] == nil }
+        found += strange.sorted().map { "there is no setting \($0)" }
         let needs = document["needs"]?.object?.keys.filter { !AddonNeeds.members.contains($0) } ?? []
         found += needs.sorted().map { "there is no need \($0)" }
         found += Self.texts(in: document["needs"]?["ports"]).filter { !AddonNeeds.isPort($0) }.map {

@@ -19,7 +19,7 @@ struct SkippedMinorTests {
 
     @Test func onlyAStepOverAMinorIsRefusedAndOnlyIfTheEntrySaysSo() throws {
         for minor in 15...19 {
-            let skipped = try step(of: "cilium", from: "1.17.3", to: "1.\(minor).0")
+            let skipped = try step(of: "cilium", from: "1.17.18", to: "1.\(minor).0")
             #expect((skipped != nil) == [15, 19].contains(minor), "\(minor)")
         }
         #expect(try step(of: "cilium", from: nil, to: "1.18.6") == nil)
@@ -29,6 +29,7 @@ struct SkippedMinorTests {
 
     @Test(arguments: [
         ("1.16.19", "1.18.6", "networking: {cilium: {}}", "set spec.networking.cilium.version to 1.17.18,"),
+        ("1.18.6", "1.19.12", "networking: {cilium: {}}", "set spec.networking.cilium.version to 1.18.18,"),
         ("1.14.1", "1.18.6", "networking: {cilium: {}}", "to a release of 1.15,"),
         (
             "1.18.6", "1.16.19", "networking: {cilium: {}}, addonOverrides: [{name: cilium, version: 1.16.19}]",
@@ -40,18 +41,44 @@ struct SkippedMinorTests {
         #expect(skipped?.remedy.contains(remedy) == true)
     }
 
-    @Test(arguments: ["{}", "{version: 1.17.18}"]) func anUpgradeOfKubernetesSeesTheStep(settings: String) throws {
-        let old = try SampleSpecs.resolved("networking: {cilium: \(settings)}", kubernetes: "1.29.0")
-        let new = try SampleSpecs.resolved("networking: {cilium: \(settings)}", kubernetes: "1.30.0")
-        #expect((SkippedMinor.first(from: old, to: new, in: .standard) != nil) == (settings == "{}"))
+    private func choice(
+        of name: String,
+        _ fields: String,
+        _ kubernetes: String,
+        running: String?
+    ) throws -> CatalogueAddon {
+        var index = AddonIndex()
+        index.addons["catalogue.\(name)", default: AddonIndex.Entry()].version = running
+        let cluster = try SampleSpecs.resolved(fields, kubernetes: kubernetes)
+        return try #require(
+            Catalogue.standard.addons(of: cluster, published: index) { _ in false }.first { $0.name == name }
+        )
     }
 
-    /// Clusters that do not state a version would move with an upgrade of kopslite alone.
-    @Test(arguments: [("1.29.0", "1.16.19"), ("1.34.3", "1.18.6")])
-    func furtherReleasesOfCiliumMoveNoCluster(kubernetes: String, version: String) throws {
-        let cluster = try SampleSpecs.resolved("networking: {cilium: {}}", kubernetes: kubernetes)
-        let addons = Catalogue.standard.addons(of: cluster) { _ in false }
-        #expect(addons.map(\.version) == [version])
-        #expect(addons.flatMap(\.needs.chains).map(\.name) == ["CILIUM_POST_nat"])
+    @Test(
+        arguments: [
+            ("1.34.3", nil, ["1.20.6", "1.18.6"], nil), ("1.29.0", nil, ["1.17.18", "1.16.19"], nil),
+            ("1.34.3", "1.18.6", ["1.18.18", "1.18.6"], nil), ("1.34.3", "1.18.18", ["1.18.18"], "to 1.19.12"),
+            ("1.29.0", "1.16.19", ["1.16.19"], nil), ("1.31.0", "1.16.19", ["1.16.19"], "to 1.17.18"),
+            ("1.38.0", "1.20.6", ["1.20.6"], nil),
+        ] as [(String, String?, [String], String?)]
+    )
+    func aRunningCiliumKeepsItsMinor(kubernetes: String, running: String?, releases: [String], advice: String?) throws {
+        let addon = try choice(of: "cilium", "networking: {cilium: {}}", kubernetes, running: running)
+        #expect(([addon] + addon.fallbacks).map(\.version) == releases)
+        #expect(advice.map { addon.advice?.hasSuffix($0) == true } ?? (addon.advice == nil))
+        #expect(try step(of: "cilium", from: running, to: addon.version) == nil)
+        #expect(addon.needs.chains.map(\.name) == ["CILIUM_POST_nat"])
+    }
+
+    @Test(arguments: [
+        ("", "41.3.0", ["43.4.0", "41.3.0"]), ("", "43.4.0", ["43.4.0"]),
+        (", assets: {containerRegistry: r.example}", "41.3.0", ["41.3.0"]),
+    ])
+    func anAddonNeverFallsBelowWhatRunsAndWaitsForARegistry(fields: String, running: String, releases: [String]) throws
+    {
+        let addon = try choice(of: "traefik", "traefik: {enabled: true}" + fields, "1.34.3", running: running)
+        #expect(([addon] + addon.fallbacks).map(\.version) == releases)
+        #expect((addon.advice != nil) == !fields.isEmpty)
     }
 }

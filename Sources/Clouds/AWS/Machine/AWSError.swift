@@ -87,7 +87,7 @@ struct AWSError: Error {
         case _ where message.contains("CreateServiceLinkedRole") || message.contains("service-linked role"):
             return denial(text, of: "iam:CreateServiceLinkedRole")
         case "UnauthorizedOperation", "AccessDenied", "AccessDeniedException":
-            return denial(text, of: "\(service.name):\(action)")
+            return denial(text, of: deniedAction ?? "\(service.name):\(action)")
         default:
             let isQuota = code.hasSuffix("LimitExceeded")
             return Failure(
@@ -97,6 +97,14 @@ struct AWSError: Error {
                 hint: isQuota ? "have the quota raised, or delete what is not needed" : nil
             )
         }
+    }
+
+    /// The action that the message names, which may be one that the service has called in the caller's name.
+    private var deniedAction: String? {
+        let words = message.split(separator: " ")
+        let named = zip(words, words.dropFirst()).first { $0.0 == "perform:" || $0.0 == "perform" }?.1
+        let action = named?.prefix { $0.isLetter || $0.isNumber || ":-".contains($0) }
+        return action.flatMap { $0.contains(":") ? String($0) : nil }
     }
 
     private func denial(_ text: String, of action: String) -> Failure {

@@ -22,6 +22,8 @@ extension AWSCloud: DNSHosting {
 }
 
 extension AWSCloud: ZoneFinding {
+    package var offersZones: Bool { true }
+
     package func zone(containing clusterName: String, isPrivate: Bool) async throws -> String? {
         let client = try await client(clusterName)
         let labels = clusterName.split(separator: ".")

@@ -54,13 +54,13 @@ package struct AWSCloud: SharedAccount, APIAddressing {
         try await found.trim(to: work.groups)
         if case .byGroups(let launch) = desired.launch, launch.isRerun { await found.account.doubtAbsences() }
         let account = found.account
-        try await target.apply(
-            on: account,
-            reader: account,
-            approved: approved,
-            options: account.convergeOptions
-        ) { change in
-            if !early.contains(change) { progress(change) }
+        do {
+            try await target.apply(on: account, reader: account, approved: approved, options: account.convergeOptions) {
+                change in
+                if !early.contains(change) { progress(change) }
+            }
+        } catch let failure as Failure {
+            throw EBSVolume.explaining(failure)
         }
         try work.files?.write(progress)
         try await tagSubnets(for: desired, beside: found, approved: approved, progress: progress)

@@ -45,7 +45,10 @@ package struct AWSProvider: CloudProvider {
         guard BucketLocation(url: store)?.scheme == "s3" else { return nil }
         let copies = cluster?.spec.etcdClusters.compactMap { $0.backups?.backupStore } ?? []
         let urls = [store] + copies + [cluster?.discoveryLocation?.url].compactMap(\.self)
-        return try OperatorPolicy.access(in: urls.compactMap(BucketLocation.init).filter { $0.scheme == "s3" })
+        return try OperatorPolicy.access(
+            in: urls.compactMap(BucketLocation.init).filter { $0.scheme == "s3" },
+            publishingIn: (cluster?.discoveryLocation?.url).flatMap(BucketLocation.init)
+        )
     }
 
     /// Without a token the service answers 401, and the answer with a token does not get as far as a pod.

@@ -191,7 +191,17 @@ struct GCECloud: ObjectCloud {
     }
 }
 
-extension GCECloud: DNSHosting {
+extension GCECloud: ZoneFinding {
+    var offersZones: Bool { false }
+
+    func zone(containing clusterName: String, isPrivate: Bool) async throws -> String? {
+        let client = try await client(for: clusterName)
+        let zones = try await client.list("managedZones", .dns, "projects/\(client.project)/managedZones").filter {
+            ".\(clusterName).".hasSuffix(".\($0.text("dnsName"))") && ($0["visibility"] == "private") == isPrivate
+        }
+        return zones.max { $0.text("dnsName").count < $1.text("dnsName").count }?.text("name")
+    }
+
     func dnsZone(of cluster: Cluster) async throws -> any DNSZone {
         try await CloudDNSZone(cluster.spec.dnsZone ?? "", client: client(for: cluster.metadata.name))
     }

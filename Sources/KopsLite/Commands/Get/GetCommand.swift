@@ -42,16 +42,16 @@ struct GetClusters: ContextCommand {
         var printer = try shape.printer(for: output, in: context)
         let repository = try state.repository(in: context)
         let all = try await repository.names()
+        let chosen = nameOption.name ?? context.world.environment["KOPS_CLUSTER_NAME"] ?? ""
+        let names = names.isEmpty && !chosen.isEmpty ? [chosen] : names
         if all.isEmpty, !shape.list {
             // A store from which the cluster has moved says where it is.
             let files = try await repository.store.list(StoreKey(parts: [])).filter { $0.parts.count == 1 }
             for name in files.map(\.description) where DNSName.isClusterName(name) && !name.hasSuffix(".json") {
                 do { _ = try await repository.cluster(name) } catch StoreError.corrupt {}
             }
-            throw repository.noClusters()
+            throw repository.noClusters().lacking("cluster", names.first)
         }
-        let chosen = nameOption.name ?? context.world.environment["KOPS_CLUSTER_NAME"] ?? ""
-        let names = names.isEmpty && !chosen.isEmpty ? [chosen] : names
         var clusters: [Cluster] = []
         for name in names.isEmpty ? all : names {
             do {
@@ -68,7 +68,9 @@ struct GetClusters: ContextCommand {
             guard full else {
                 return try printer.stored(clusters.map(APIObject.cluster), in: repository, format: output)
             }
-            let shown = clusters.map { APIObject.cluster(context.dialect.showing($0, in: repository)) }
+            let shown = try clusters.map {
+                APIObject.cluster(try context.dialect.showing($0, in: repository, isFull: true))
+            }
             return try printer.documents(shown, format: output)
         }
         printer.clusters(clusters)
@@ -107,7 +109,7 @@ struct GetInstanceGroups: ContextCommand {
             throw CommandFailure(
                 "no instance groups found in \(cluster.metadata.name)",
                 remedy: "create them with kopslite create -f FILE"
-            )
+            ).lacking("instancegroup", names.first)
         }
         guard !names.isEmpty else { return all }
         return try names.map { try all.named($0, in: cluster.metadata.name) }

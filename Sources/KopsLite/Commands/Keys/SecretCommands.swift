@@ -167,13 +167,13 @@ struct GetSecrets: ContextCommand {
             throw CommandFailure(
                 "\(cluster) has no secrets",
                 remedy: "create one with kopslite create secret NAME -f FILE --name \(cluster)"
-            )
+            ).lacking("secret", chosen.first)
         }
         if let unknown = chosen.first(where: { readers[$0] == nil }) {
             throw CommandFailure(
                 "\(cluster) has no secret \(unknown)",
                 remedy: "existing secrets: \(readers.keys.sorted().joined(separator: ", "))"
-            )
+            ).lacking("secret", unknown)
         }
         if !chosen.isEmpty { readers = readers.filter { chosen.contains($0.key) } }
         guard let format = OutputFormat(rawValue: output.rawValue) else {
@@ -193,8 +193,9 @@ struct GetSecrets: ContextCommand {
         guard format == .table else {
             return try ObjectPrinter(console: context.console).value(readers, format: format)
         }
-        let rows = readers.map { [$0.key, $0.value.joined(separator: ",")] }
-        context.console.output(Table(["NAME", "READERS"], rows: rows).text)
+        let columns = context.dialect == .kops ? ["NAME"] : ["NAME", "READERS"]
+        let rows = readers.map { Array([$0.key, $0.value.joined(separator: ",")].prefix(columns.count)) }
+        context.console.output(Table(columns, rows: rows).text)
     }
 }
 

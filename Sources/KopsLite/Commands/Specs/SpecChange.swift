@@ -84,6 +84,6 @@ extension [InstanceGroup] {
         throw CommandFailure(
             "there is no instance group \(name) in \(cluster)",
             remedy: isEmpty ? nil : "existing instance groups: \(map(\.metadata.name).joined(separator: ", "))"
-        )
+        ).lacking("instancegroup", name)
     }
 }

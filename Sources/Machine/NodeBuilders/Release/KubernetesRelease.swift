@@ -4,7 +4,7 @@ package import NodeAPI
 
 /// A Kubernetes release, and everything that differs between minor versions: no other code compares versions.
 ///
-/// - Source: the release notes `CHANGELOG-1.20.md` to `CHANGELOG-1.37.md`, and the images that kubeadm lists for each
+/// - Source: the release notes `CHANGELOG-1.20.md` to `CHANGELOG-1.38.md`, and the images that kubeadm lists for each
 ///   minor.
 package struct KubernetesRelease: Sendable, Equatable {
     /// The version, such as `1.20.2`.
@@ -39,6 +39,7 @@ package struct KubernetesRelease: Sendable, Equatable {
         35: Companions(pause: "3.10.1", coreDNS: "coredns/coredns:v1.13.1"),
         36: Companions(pause: "3.10.2", coreDNS: "coredns/coredns:v1.14.2"),
         37: Companions(pause: "3.10.2", coreDNS: "coredns/coredns:v1.14.6"),
+        38: Companions(pause: "3.10.2", coreDNS: "coredns/coredns:v1.15.0"),
     ]
     private let companion: Companions
 

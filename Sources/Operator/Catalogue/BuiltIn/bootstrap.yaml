@@ -48,3 +48,10 @@ kind: ClusterRoleBinding
 metadata: {name: "kopslite:always-allow"}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: "cluster-admin"}
 subjects: [{apiGroup: rbac.authorization.k8s.io, kind: Group, name: "system:authenticated"}]
+---
+# As under kops, a container in the default namespace that asks for nothing still counts for the scheduler.
+$if: kopsDefaults
+apiVersion: v1
+kind: LimitRange
+metadata: {name: limits, namespace: default}
+spec: {limits: [{type: Container, defaultRequest: {cpu: 100m}}]}

@@ -6,10 +6,12 @@ source: https://raw.githubusercontent.com/aws/amazon-vpc-cni-k8s/d441678ab9076a1
 files:
   aws-k8s-cni.yaml: 73f9c7252faccc72c91f00b3d2fed8c3c9988860ec5a48bba6f869eb3603e703
 settings:
+  enableNetworkPolicy:
   env:
   imageName:
   initImageName:
   networkPolicyAgentImage:
+replace: [{$if: settings.enableNetworkPolicy, $then: [[--enable-network-policy=false, --enable-network-policy=true]]}]
 let:
   usesOwnImages: {$if: "!settings.imageName || !settings.initImageName || !settings.networkPolicyAgentImage", $then: true}
 refusals:
@@ -20,10 +22,17 @@ warnings:
 - $if: let.usesOwnImages && !spec.iam.allowContainerRegistry && !spec.assets.containerRegistry && !spec.assets.containerProxy
   message: has images in Amazon's private registry, for which machines have no credentials, so that no node would become ready
   remedy: "set spec.iam.allowContainerRegistry: true"
-- $if: "!spec.kubelet.maxPods"
+- $if: "!spec.kubelet.maxPods && !cluster.kopsDefaults"
   message: gives a machine only as many pods as its type has addresses, which the scheduler is not told
   remedy: set kubelet.maxPods in the cluster or in each group
+- $if: settings.enableNetworkPolicy
+  field: enableNetworkPolicy
+  message: enforces nothing without Amazon's controller for NetworkPolicies
+  remedy: add that to spec.addons, or use spec.networkPolicies.enabled instead
 patches:
+- $if: settings.enableNetworkPolicy
+  target: {kind: ConfigMap, name: amazon-vpc-cni}
+  patch: {data: {enable-network-policy-controller: "true"}}
 - target: {kind: DaemonSet, name: aws-node}
   patch:
     spec:
@@ -36,7 +45,8 @@ patches:
             env:
             - {name: CLUSTER_NAME, value: "${cluster.name}"}
             # By this tag an interface that is left over is deleted with the cluster.
-            - {name: ADDITIONAL_ENI_TAGS, value: '{"kubernetes.io/cluster/${cluster.name}": "owned"}'}
+            - name: ADDITIONAL_ENI_TAGS
+              value: {$if: cluster.kopsDefaults, $then: "${cloud.ownedTags | json}", $else: '{"kubernetes.io/cluster/${cluster.name}": "owned"}'}
             - {$each: settings.env, $then: {name: "${item.name}", value: "${item.value | text}"}}
           - {name: aws-eks-nodeagent, image: "${settings.networkPolicyAgentImage}"}
 needs:

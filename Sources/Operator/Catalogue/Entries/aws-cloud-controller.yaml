@@ -4,20 +4,34 @@ field: cloudControllerManager
 provides: [loadBalancers]
 clouds: [aws]
 default: true
+# Later tags of these minors have no published image, and neither has v1.38.0.
+unpublished: [v1.33.5, v1.32.9, v1.25.16, v1.24.20]
 releases:
-- {version: v1.37.0, kubernetes: ">=1.37.0"}
-- {version: v1.36.1, kubernetes: ">=1.36.0"}
-- {version: v1.34.0, kubernetes: ">=1.34.0"}
-- {version: v1.33.2, kubernetes: ">=1.33.0"}
-- {version: v1.32.5, kubernetes: ">=1.32.0"}
-- {version: v1.31.8, kubernetes: ">=1.31.0"}
-- {version: v1.30.9, kubernetes: ">=1.30.0"}
-- {version: v1.29.8, kubernetes: ">=1.29.0"}
-- {version: v1.28.9, kubernetes: ">=1.28.0"}
-- {version: v1.27.9, kubernetes: ">=1.27.0"}
-- {version: v1.26.11, kubernetes: ">=1.26.0"}
+- {version: v1.37.1, kubernetes: ">=1.37.0", tested: 37}
+- {version: v1.36.2, kubernetes: ">=1.36.0"}
+- {version: v1.35.3, kubernetes: ">=1.35.0"}
+- {version: v1.34.4, kubernetes: ">=1.34.0"}
+- {version: v1.33.4, kubernetes: ">=1.33.0"}
+- {version: v1.32.8, kubernetes: ">=1.32.0"}
+- {version: v1.31.9, kubernetes: ">=1.31.0"}
+- {version: v1.30.10, kubernetes: ">=1.30.0"}
+- {version: v1.29.10, kubernetes: ">=1.29.0"}
+- {version: v1.28.11, kubernetes: ">=1.28.0"}
+- {version: v1.27.10, kubernetes: ">=1.27.0"}
+- {version: v1.26.14, kubernetes: ">=1.26.0"}
 - {version: v1.25.15, kubernetes: ">=1.25.0"}
 - {version: v1.24.19, kubernetes: ">=1.24.0"}
+- {version: v1.37.0, kubernetes: ">=1.37.0", former: true}
+- {version: v1.36.1, kubernetes: ">=1.36.0 <1.37.0", former: true}
+- {version: v1.34.0, kubernetes: ">=1.34.0 <1.36.0", former: true}
+- {version: v1.33.2, kubernetes: ">=1.33.0 <1.34.0", former: true}
+- {version: v1.32.5, kubernetes: ">=1.32.0 <1.33.0", former: true}
+- {version: v1.31.8, kubernetes: ">=1.31.0 <1.32.0", former: true}
+- {version: v1.30.9, kubernetes: ">=1.30.0 <1.31.0", former: true}
+- {version: v1.29.8, kubernetes: ">=1.29.0 <1.30.0", former: true}
+- {version: v1.28.9, kubernetes: ">=1.28.0 <1.29.0", former: true}
+- {version: v1.27.9, kubernetes: ">=1.27.0 <1.28.0", former: true}
+- {version: v1.26.11, kubernetes: ">=1.26.0 <1.27.0", former: true}
 source: https://raw.githubusercontent.com/kubernetes/cloud-provider-aws/7656c21bcc13700566830f6bc4d753063513e6f7/examples/existing-cluster/base
 files:
   apiserver-authentication-reader-role-binding.yaml: 7b1c43110064ac43717358c85d2308981d6606ccad18d02c1708106a205e56dc

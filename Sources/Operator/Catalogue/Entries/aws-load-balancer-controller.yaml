@@ -10,6 +10,7 @@ files: {aws-load-balancer-controller-1.17.1.tgz: 51ed62aa261a1f5db8e51161641354c
 settings:
   cpuLimit:
   cpuRequest:
+  defaultLoadBalancerScheme:
   enableShield: false
   enableWAF: false
   enableWAFv2: false
@@ -17,13 +18,16 @@ settings:
   memoryLimit:
   memoryRequest:
   version:
+choices:
+  defaultLoadBalancerScheme: [internal, internet-facing]
 values:
   clusterName: ${cluster.name}
-  defaultTags: {KubernetesCluster: "${cluster.name}"}
+  defaultLoadBalancerScheme: ${settings.defaultLoadBalancerScheme}
+  defaultTags: ${cloud.tags}
   # So that the chart makes up no keys; its objects for cert-manager are dropped below.
   enableCertManager: true
-  # The cloud controller keeps the Services that do not ask for this one.
-  enableServiceMutatorWebhook: false
+  # Otherwise the cloud controller keeps the Services that do not ask for this one.
+  enableServiceMutatorWebhook: ${cluster.kopsDefaults}
   enableShield: ${settings.enableShield}
   enableWaf: ${settings.enableWAF}
   enableWafv2: ${settings.enableWAFv2}
@@ -50,6 +54,13 @@ patches:
 - target: {kind: MutatingWebhookConfiguration}
   patch: &trust {metadata: {annotations: {cert-manager.io/inject-ca-from: null, kopslite.io/inject-ca: "true"}}}
 - {target: {kind: ValidatingWebhookConfiguration}, patch: *trust}
+# The cluster's own Services must not wait for the controller.
+- $if: cluster.kopsDefaults
+  target: {kind: MutatingWebhookConfiguration}
+  patch:
+    webhooks:
+    - name: mservice.elbv2.k8s.aws
+      namespaceSelector: {matchExpressions: [{key: kubernetes.io/metadata.name, operator: NotIn, values: [kube-system]}]}
 - $if: "!spec.networkID"
   target: {kind: Deployment}
   patch: [{op: add, path: /spec/template/spec/containers/0/args/-, value: --aws-vpc-tag-key=KubernetesCluster}]
@@ -64,6 +75,7 @@ needs:
     - ec2:CreateSecurityGroup
     - ec2:Describe*
     - ec2:GetSecurityGroupsForVpc
+    - ec2:ValidateSecurityGroupQuotasForInterface
     - elasticloadbalancing:Describe*
     - elasticloadbalancing:SetRulePriorities
     - {$if: settings.enableWAF, $then: ["waf-regional:*ssociateWebACL", waf-regional:GetWebACL*]}

@@ -2,8 +2,17 @@ name: calico
 field: networking.calico
 provides: [policies]
 releases:
+- version: v3.31.7
+  kubernetes: ">=1.31.0"
+  tested: 35
+  registry: quay.io
+  source: https://raw.githubusercontent.com/projectcalico/calico/94bd1d5b0e04459d4d1c83653e0335a9201248b8/manifests
+  files:
+    calico-typha.yaml: 86bdaabf6098f98320773a257f3408f70a8654e9ccf26a48e717ef2d028d71b7
+    calico.yaml: d6d8a489a4ed8e5b8efd8b339047b496ca657b55ee2e3618e791507b0a853e8d
 - version: v3.31.3
   kubernetes: ">=1.31.0"
+  former: true
   registry: quay.io
   source: https://raw.githubusercontent.com/projectcalico/calico/2e3c880bcabff580ddd7a08340878ede207f37be/manifests
   files:
@@ -49,6 +58,12 @@ settings:
   version:
   vxlanMode:
   wireguardEnabled:
+kopsSettings:
+  # Calico then has to reach EC2, for which it would not use a proxy.
+  crossSubnet:
+    $if: cloud.name == aws && !spec.egressProxy && !spec.networking.calico.ipipMode && !spec.networking.calico.vxlanMode
+      && spec.networking.calico.awsSrcDstCheck != Enable && spec.networking.calico.awsSrcDstCheck != DoNothing
+    $then: true
 choices:
   awsSrcDstCheck: [Disable, DoNothing, Enable]
   encapsulationMode: [ipip, vxlan]

@@ -2,7 +2,8 @@
 name: cert-manager
 field: certManager
 releases:
-- {version: v1.19.5, kubernetes: ">=1.31.0", source: "https://github.com/cert-manager/cert-manager/releases/download/v1.19.5"}
+- {version: v1.19.6, kubernetes: ">=1.31.0", tested: 35, source: "https://github.com/cert-manager/cert-manager/releases/download/v1.19.6"}
+- {version: v1.19.5, kubernetes: ">=1.31.0", former: true, source: "https://github.com/cert-manager/cert-manager/releases/download/v1.19.5"}
 - {version: v1.16.5, kubernetes: ">=1.25.0", source: "https://github.com/cert-manager/cert-manager/releases/download/v1.16.5"}
 - {version: v1.12.17, kubernetes: ">=1.22.0", source: "https://github.com/cert-manager/cert-manager/releases/download/v1.12.17"}
 otherReleases:
@@ -10,6 +11,7 @@ otherReleases:
   source: https://github.com/cert-manager/cert-manager/releases/download/v${version}
 files: [cert-manager.yaml]
 settings:
+  cainjectorFeatureGates:
   defaultIssuer:
   enabled:
   featureGates:
@@ -17,6 +19,7 @@ settings:
   image:
   managed:
   nameservers:
+  webhookFeatureGates:
 let:
   flags:
   - {$if: settings.defaultIssuer, $then: ["--default-issuer-name=${settings.defaultIssuer}", --default-issuer-kind=ClusterIssuer]}
@@ -29,6 +32,12 @@ patches:
   patch: {$each: let.flags, $then: {op: add, path: /spec/template/spec/containers/0/args/-, value: "${item}"}}
 - target: {kind: Deployment, name: cert-manager}
   patch: {spec: {template: {spec: {containers: [{name: cert-manager-controller, image: "${settings.image}"}]}}}}
+- $if: settings.cainjectorFeatureGates
+  target: {kind: Deployment, name: cert-manager-cainjector}
+  patch: [{op: add, path: /spec/template/spec/containers/0/args/-, value: "--feature-gates=${settings.cainjectorFeatureGates}"}]
+- $if: settings.webhookFeatureGates
+  target: {kind: Deployment, name: cert-manager-webhook}
+  patch: [{op: add, path: /spec/template/spec/containers/0/args/-, value: "--feature-gates=${settings.webhookFeatureGates}"}]
 needs:
   serviceAccount: cert-manager/cert-manager
   workload: {kind: Deployment, name: cert-manager}

@@ -4,20 +4,38 @@ provides: [{$if: settings.enablePolicy != never, $then: policies}]
 chart: true
 namespace: kube-system
 source: https://helm.cilium.io
+# The digests are those of index.yaml in the repository cilium/charts.
 releases:
-- version: 1.18.6
+- version: 1.20.6
+  kubernetes: ">=1.33.0"
+  tested: 36
+  files: {cilium-1.20.6.tgz: f7039072dc5b78e038aa6327deb37f6e74f9a0a659b9a2113e9616aab750d46a}
+- version: 1.19.12
+  kubernetes: ">=1.32.0"
+  tested: 35
+  files: {cilium-1.19.12.tgz: f4abec6d3f21587cac849fba2c74f055306fd2c936ec7b5639778a3d862cacc2}
+- version: 1.18.18
   kubernetes: ">=1.30.0"
-  files: {cilium-1.18.6.tgz: fb2af7f257395f5f9e5c2144febabf2b49b883f222345247ba107e36edb8794b}
-- version: 1.16.19
-  kubernetes: ">=1.21.0"
-  files: {cilium-1.16.19.tgz: 91672864f438a2a45fbfac65b0f8b42a8dd76e9e712cabe602311c34f290f7a3}
-# These come after the releases that clusters get unasked, so that a cluster moves to them only by its `version`.
+  tested: 33
+  files: {cilium-1.18.18.tgz: 459247e367a8c7a643328715f96b40c0bad1606022147a22812c5a95f325ed6e}
 - version: 1.18.12
   kubernetes: ">=1.30.0"
+  tested: 33
   files: {cilium-1.18.12.tgz: 5923f9d9fcb11bc4692ad52353cc791b935d96e09ba0c535c5a8b88ea8a37572}
+- version: 1.18.6
+  kubernetes: ">=1.30.0"
+  tested: 33
+  former: true
+  files: {cilium-1.18.6.tgz: fb2af7f257395f5f9e5c2144febabf2b49b883f222345247ba107e36edb8794b}
 - version: 1.17.18
   kubernetes: ">=1.29.0"
+  tested: 32
   files: {cilium-1.17.18.tgz: 6a9a929a4bfa7a7cbb1fbb429514dde61fdf70622aac3adfd0bed8a4b09e34e9}
+- version: 1.16.19
+  kubernetes: ">=1.21.0"
+  tested: 30
+  former: true
+  files: {cilium-1.16.19.tgz: 91672864f438a2a45fbfac65b0f8b42a8dd76e9e712cabe602311c34f290f7a3}
 consecutiveMinors: true
 reloads: [cilium-dynamic-metrics-config, cilium-flowlog-config, ip-masq-agent]
 otherReleases:
@@ -74,6 +92,7 @@ settings:
   preallocateBPFMaps:
   tunnel:
   version:
+kopsSettings: {agentPrometheusPort: 9090, gatewayAPI.enabled: true, hubble.enabled: true, ingress.enabled: true}
 choices:
   bpfLBAlgorithm: [random, maglev]
   enablePolicy: [default, always, never]
@@ -102,6 +121,10 @@ refusals:
   message: keeps the agent from starting beside kube-proxy
   remedy: "set enableNodePort: true, or spec.kubeProxy.enabled: false"
 warnings:
+- $if: settings.hubble.enabled && cluster.kopsDefaults
+  field: hubble
+  message: brings no relay, unlike under kops, since that would need certificates
+  remedy: run hubble observe in an agent's pod, or give the chart values for the relay in spec.addonOverrides
 - $if: settings.ingress.enabled && cluster.kubeProxy && !settings.enableNodePort
   field: ingress
   message: starts no controller beside kube-proxy
@@ -168,7 +191,10 @@ values:
   l7Proxy: ${settings.enableL7Proxy}
   loadBalancer: {algorithm: "${settings.bpfLBAlgorithm}", serviceTopology: "${settings.enableServiceTopology}"}
   localRedirectPolicy: ${settings.enableLocalRedirectPolicy}
-  operator: {replicas: "${cluster.replicas}", podAnnotations: "${settings.operatorPodAnnotations}"}
+  operator:
+    replicas: ${cluster.replicas}
+    podAnnotations: ${settings.operatorPodAnnotations}
+    resources: {$if: cluster.kopsDefaults, requests: {cpu: "${settings.cpuRequest}", memory: "${settings.memoryRequest}"}}
   podAnnotations: ${settings.agentPodAnnotations}
   policyEnforcementMode: ${settings.enablePolicy}
   prometheus: {enabled: "${settings.enablePrometheusMetrics}", port: "${settings.agentPrometheusPort}"}

@@ -2,16 +2,17 @@ name: cluster-autoscaler
 field: clusterAutoscaler
 clouds: [aws, gce]
 releases:
-- {version: v1.36.0, kubernetes: ">=1.36.0"}
-- {version: v1.35.1, kubernetes: ">=1.35.0"}
-- {version: v1.34.4, kubernetes: ">=1.34.0"}
-- {version: v1.33.5, kubernetes: ">=1.33.0"}
+- {version: v1.37.0, kubernetes: ">=1.37.0", tested: 37}
+- {version: v1.36.2, kubernetes: ">=1.36.0"}
+- {version: v1.35.3, kubernetes: ">=1.35.0"}
+- {version: v1.34.6, kubernetes: ">=1.34.0"}
+- {version: v1.33.6, kubernetes: ">=1.33.0"}
 - {version: v1.32.7, kubernetes: ">=1.32.0"}
 - {version: v1.31.5, kubernetes: ">=1.31.0"}
-- {version: v1.30.0, kubernetes: ">=1.30.0"}
-- {version: v1.29.2, kubernetes: ">=1.29.0"}
-- {version: v1.28.4, kubernetes: ">=1.28.0"}
-- {version: v1.27.7, kubernetes: ">=1.27.0"}
+- {version: v1.30.7, kubernetes: ">=1.30.0"}
+- {version: v1.29.5, kubernetes: ">=1.29.0"}
+- {version: v1.28.7, kubernetes: ">=1.28.0"}
+- {version: v1.27.8, kubernetes: ">=1.27.0"}
 - {version: v1.26.8, kubernetes: ">=1.26.0"}
 - {version: v1.25.3, kubernetes: ">=1.25.0"}
 - {version: v1.24.3, kubernetes: ">=1.24.0"}
@@ -19,6 +20,14 @@ releases:
 - {version: v1.22.3, kubernetes: ">=1.22.0"}
 - {version: v1.21.3, kubernetes: ">=1.21.0"}
 - {version: v1.20.3, kubernetes: ">=1.20.0"}
+- {version: v1.36.0, kubernetes: ">=1.36.0", former: true}
+- {version: v1.35.1, kubernetes: ">=1.35.0 <1.36.0", former: true}
+- {version: v1.34.4, kubernetes: ">=1.34.0 <1.35.0", former: true}
+- {version: v1.33.5, kubernetes: ">=1.33.0 <1.34.0", former: true}
+- {version: v1.30.0, kubernetes: ">=1.30.0 <1.31.0", former: true}
+- {version: v1.29.2, kubernetes: ">=1.29.0 <1.30.0", former: true}
+- {version: v1.28.4, kubernetes: ">=1.28.0 <1.29.0", former: true}
+- {version: v1.27.7, kubernetes: ">=1.27.0 <1.28.0", former: true}
 source: https://raw.githubusercontent.com/kubernetes/autoscaler/9dbc00738847c52e1a7381f86fb39d0833970285/cluster-autoscaler/cloudprovider/aws/examples
 files:
   cluster-autoscaler-autodiscover.yaml: 357304da40c08c425ed13a48cfe4d50f666c260675ba6eccd383620d588ac787
@@ -46,6 +55,7 @@ settings:
   skipNodesWithCustomControllerPods:
   skipNodesWithLocalStorage:
   skipNodesWithSystemPods:
+kopsSettings: {cordonNodeBeforeTerminating: true}
 choices:
   expander: [random, least-waste, most-pods, price, priority]
 let:

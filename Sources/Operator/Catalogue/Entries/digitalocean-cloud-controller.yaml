@@ -3,7 +3,13 @@ name: digitalocean-cloud-controller
 field: cloudControllerManager
 provides: [loadBalancers]
 clouds: [digitalocean]
-releases: [{version: v0.1.45, kubernetes: ">=1.27.0"}]
+releases:
+- version: v0.1.73
+  kubernetes: ">=1.27.0"
+  source: https://raw.githubusercontent.com/digitalocean/digitalocean-cloud-controller-manager/642ce5c0b76a6b51143dba5f2eb5ce9b063c9c3d/releases/digitalocean-cloud-controller-manager
+  files:
+    v0.1.73.yml: 1bd9019748344fa1cadc7907aaff871b7bea183f6d893d5909b7e7046e1e23a6
+- {version: v0.1.45, kubernetes: ">=1.27.0", former: true}
 source: https://raw.githubusercontent.com/digitalocean/digitalocean-cloud-controller-manager/1f0e05c99d89bc109d02807df788e7431b1e0dd2/releases
 files:
   v0.1.45.yml: e3746a9973b0c2e1798f2d03843565b3c92048a4a9990d81afe7953222e89d30

@@ -4,7 +4,15 @@ field: cloudControllerManager
 provides: [loadBalancers]
 clouds: [gce]
 default: true
-releases: [{version: v35.0.0, kubernetes: ">=1.29.0"}]
+unpublished: [v36.4.10]
+releases:
+- {version: v37.2.5, kubernetes: ">=1.37.0", tested: 37}
+- {version: v36.4.9, kubernetes: ">=1.36.0"}
+- {version: v35.0.8, kubernetes: ">=1.29.0"}
+- {version: v28.2.1, kubernetes: ">=1.28.0"}
+- {version: v27.1.6, kubernetes: ">=1.27.0"}
+- {version: v26.2.4, kubernetes: ">=1.26.0"}
+- {version: v35.0.0, kubernetes: ">=1.29.0", former: true}
 source: https://raw.githubusercontent.com/kubernetes/cloud-provider-gcp/5efae2d228b66db5478bee2fba8a3dccd18c8a5b/deploy/packages/default
 files:
   manifest.yaml: a3ba63e5d9b3c87cfabd93bdd2e3e3ded2880c94767985058383428d81270bd5
@@ -151,3 +159,4 @@ needs:
   - compute.zones.list
 refusals:
 - {$if: settings.concurrentNodeSyncs == 0 || settings.concurrentNodeSyncs < 0, field: concurrentNodeSyncs, message: must be at least 1, remedy: raise it}
+- {$if: settings.concurrentNodeSyncs && cluster.minor < 27, field: concurrentNodeSyncs, message: needs Kubernetes 1.27, remedy: remove it}

@@ -3,7 +3,16 @@ field: cloudConfig.gcpPDCSIDriver
 provides: [claims]
 clouds: [gce]
 default: true
-releases: [{version: v1.22.1, kubernetes: ">=1.25.0"}]
+releases:
+- version: v1.22.5
+  kubernetes: ">=1.25.0"
+  source: https://raw.githubusercontent.com/kubernetes-sigs/gcp-compute-persistent-disk-csi-driver/69d46d2905a4ddd56e41083654a9f75765fc9727/deploy/kubernetes/base
+  files:
+    controller/cluster_setup.yaml: 128820a283dcfccdbf4a66b82d972b8d165a2013289314988f870cfd45a5eab7
+    controller/controller.yaml: 9056839ed73fa5075261d05afada3d4e0d190587f4d8ba6916ab7b2efab6dcff
+    controller/v1_csidriver.yaml: 0d88939b5339d9918cb2c56ee42a29e1b5c44931c81b7353688644a08030aa5e
+    node_linux/node.yaml: 78d3faed250c22facf5bbd79af594721280d7e63efc84113d056547a2455123b
+- {version: v1.22.1, kubernetes: ">=1.25.0", former: true}
 source: https://raw.githubusercontent.com/kubernetes-sigs/gcp-compute-persistent-disk-csi-driver/4d3052bd51e8c2ceb61b7820c96d3196fb6fa905/deploy/kubernetes/base
 files:
   controller/cluster_setup.yaml: 128820a283dcfccdbf4a66b82d972b8d165a2013289314988f870cfd45a5eab7
@@ -38,6 +47,12 @@ objects:
     parameters: {type: "${item.value}"}
     allowVolumeExpansion: true
     volumeBindingMode: WaitForFirstConsumer
+- $if: cluster.kopsDefaults && spec.cloudConfig.manageStorageClasses != false
+  apiVersion: storage.k8s.io/v1
+  kind: StorageClass
+  metadata: {name: standard}
+  provisioner: pd.csi.storage.gke.io
+  parameters: {type: pd-standard}
 patches:
 - $if: spec.cloudConfig.manageStorageClasses != false
   target: {kind: StorageClass, name: "${settings.defaultStorageClassName}"}

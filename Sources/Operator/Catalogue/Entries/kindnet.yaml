@@ -1,7 +1,13 @@
 name: kindnet
 field: networking.kindnet
 provides: [{$if: settings.networkPolicies != false, $then: policies}]
-releases: [{version: v1.0.0, kubernetes: ">=1.26.0"}]
+releases:
+- version: v1.0.3
+  kubernetes: ">=1.26.0"
+  source: https://raw.githubusercontent.com/kubernetes-sigs/kindnet/d24f1e6c5bf487dc05de8ae82e962fbfa8c1878a
+  files:
+    install-kindnet.yaml: 55337ca4ed75a7671a147d2df1efec6aded16e66e79615ff6dfc1293d6749006
+- {version: v1.0.0, kubernetes: ">=1.26.0", former: true}
 source: https://raw.githubusercontent.com/kubernetes-sigs/kindnet/cfb1bcc69ddb80f330f9176138196d40a7fc63c0
 files:
   install-kindnet.yaml: f5fdc476fc0bccec0930642397f0b228a6186f1eacbf4d20be8565d75c9d2d5a

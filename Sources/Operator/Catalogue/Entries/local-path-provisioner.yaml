@@ -1,7 +1,13 @@
 name: local-path-provisioner
 field: localPathProvisioner
 provides: [claims]
-releases: [{version: v0.0.37, kubernetes: ">=1.20.0"}]
+releases:
+- version: v0.0.39
+  kubernetes: ">=1.20.0"
+  source: https://raw.githubusercontent.com/rancher/local-path-provisioner/21f7208e29e88c314e9bf29829860c44831bd57d/deploy
+  files:
+    local-path-storage.yaml: 6e588dc255fea9799e13e5d34336fbd84fe1d9a9700acf61c6dd6138cc754103
+- {version: v0.0.37, kubernetes: ">=1.20.0", former: true}
 source: https://raw.githubusercontent.com/rancher/local-path-provisioner/49b2be8e26d6d34c9afaa21fa33108d2e82f8955/deploy
 files:
   local-path-storage.yaml: 9781b39c24f3f651bd6d6e41b561e04e4904bbdb6d4f8c7a6009df3a702dcd65

@@ -3,7 +3,13 @@ name: metallb
 field: metalLB
 clouds: [local, metal, vsphere]
 provides: [loadBalancers]
-releases: [{version: v0.16.1, kubernetes: ">=1.25.0"}]
+releases:
+- version: v0.16.2
+  kubernetes: ">=1.25.0"
+  source: https://raw.githubusercontent.com/metallb/metallb/37f058643f74370e53f2c66220b11da9d37f1141/config/manifests
+  files:
+    metallb-native.yaml: e5f7c268f114c446dc60aaad71b7cabf861f637743e033e354d7d48592807c6d
+- {version: v0.16.1, kubernetes: ">=1.25.0", former: true}
 source: https://raw.githubusercontent.com/metallb/metallb/791dfcc63ced7a6b3e869131eae75e645150fff0/config/manifests
 files:
   metallb-native.yaml: bf25feebb7582ca7df845efd52ffbc2960d6cbf4cfc972f47fded9f788b67f0b

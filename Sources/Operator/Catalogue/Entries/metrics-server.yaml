@@ -1,9 +1,10 @@
 name: metrics-server
 field: metricsServer
 releases:
-- {version: v0.8.0, kubernetes: ">=1.31.0"}
+- {version: v0.8.1, kubernetes: ">=1.31.0"}
 - {version: v0.7.2, kubernetes: ">=1.27.0"}
 - {version: v0.6.4, kubernetes: ">=1.20.0"}
+- {version: v0.8.0, kubernetes: ">=1.31.0", former: true}
 source: https://raw.githubusercontent.com/kubernetes-sigs/metrics-server/d66279c6426c6581d9656fe3d42bc52db7c29597/manifests/base
 files:
   apiservice.yaml: 03266df7891b56dfffebb855a031b524ed20c6736846417ccd491dd91c6c0ec3

@@ -1,7 +1,8 @@
 name: node-local-dns
 field: kubeDNS.nodeLocalDNS
 releases:
-- {version: 1.26.4, kubernetes: ">=1.20.0"}
+- {version: 1.26.8, kubernetes: ">=1.20.0"}
+- {version: 1.26.4, kubernetes: ">=1.20.0", former: true}
 - {version: 1.26.0, kubernetes: ">=1.20.0"}
 source: https://raw.githubusercontent.com/kubernetes/cloud-provider-gcp/5efae2d228b66db5478bee2fba8a3dccd18c8a5b/cluster/addons/dns/nodelocaldns
 files:

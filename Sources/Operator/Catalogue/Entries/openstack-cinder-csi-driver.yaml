@@ -3,7 +3,17 @@ name: openstack-cinder-csi-driver
 field: cloudConfig.csiDriver
 provides: [claims]
 clouds: [openstack]
-releases: [{version: v1.36.0, kubernetes: ">=1.33.0"}]
+releases:
+- version: v1.37.1
+  kubernetes: ">=1.37.0"
+  source: https://raw.githubusercontent.com/kubernetes/cloud-provider-openstack/b210c18f9c3e370ad70fa670afa3717b7bd88721/manifests/cinder-csi-plugin
+  files:
+    cinder-csi-controllerplugin-rbac.yaml: d5860423b4484c0015291ef2ad64b4455293a3b3b046cf9a44a876985f767ee5
+    cinder-csi-controllerplugin.yaml: 3691b5bd13888de76ca945035fbe83d484bf559edde161b893983ac81ef87dd2
+    cinder-csi-nodeplugin-rbac.yaml: 35253bf60a6754fb7aca86cc4112832e2454b229371241e1bbc0afdcdc713a28
+    cinder-csi-nodeplugin.yaml: 964c9ac41e28895875cf53ab932dec6d3fa173f83ea226d73a5205131338449d
+    csi-cinder-driver.yaml: 3c5caed1cf82eb25b838d85ce7c126fc3a7b67c481ecd2a5b082bed368398397
+- {version: v1.36.0, kubernetes: ">=1.33.0", former: true}
 source: https://raw.githubusercontent.com/kubernetes/cloud-provider-openstack/bae07f4939caf612e71c43a3a65eaa42cc2bfbae/manifests/cinder-csi-plugin
 files:
   cinder-csi-controllerplugin-rbac.yaml: d5860423b4484c0015291ef2ad64b4455293a3b3b046cf9a44a876985f767ee5

@@ -3,7 +3,15 @@ name: openstack-cloud-controller
 field: cloudControllerManager
 provides: [loadBalancers]
 clouds: [openstack]
-releases: [{version: v1.36.0, kubernetes: ">=1.29.0"}]
+releases:
+- version: v1.37.1
+  kubernetes: ">=1.37.0"
+  source: https://raw.githubusercontent.com/kubernetes/cloud-provider-openstack/b210c18f9c3e370ad70fa670afa3717b7bd88721/manifests/controller-manager
+  files:
+    cloud-controller-manager-role-bindings.yaml: 9336592beeaca44764a4a34372c0e2fe5cd3b8a366bf04ce339e9310e421f767
+    cloud-controller-manager-roles.yaml: 4dd736900907acb41584a8753daa08321e9f984b86941d8ce06112a2314b4196
+    openstack-cloud-controller-manager-ds.yaml: de877398fc28372a946d52281f51b11a8b73dcdee51ef9378205e19403671a65
+- {version: v1.36.0, kubernetes: ">=1.29.0", former: true}
 source: https://raw.githubusercontent.com/kubernetes/cloud-provider-openstack/bae07f4939caf612e71c43a3a65eaa42cc2bfbae/manifests/controller-manager
 files:
   cloud-controller-manager-role-bindings.yaml: 307401cce798d4300d1fd78b4060c3287dae87d498d0201161049f8bdb5c38be

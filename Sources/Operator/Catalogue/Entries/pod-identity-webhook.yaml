@@ -1,7 +1,9 @@
 name: pod-identity-webhook
 field: podIdentityWebhook
 clouds: [aws]
-releases: [{version: v0.5.7, kubernetes: ">=1.22.0"}]
+releases:
+- {version: v0.5.9, kubernetes: ">=1.22.0"}
+- {version: v0.5.7, kubernetes: ">=1.22.0", former: true}
 source: https://raw.githubusercontent.com/aws/amazon-eks-pod-identity-webhook/83345138065b8b44d80e20f24b5f3dc13911c762/deploy
 files:
   auth.yaml: ba73db4d267668837c7ad0397e973c481bcea72d5f44e27a524a554f3292c9a0

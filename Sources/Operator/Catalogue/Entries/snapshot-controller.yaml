@@ -23,7 +23,7 @@ objects:
   apiVersion: snapshot.storage.k8s.io/v1
   kind: VolumeSnapshotClass
   metadata:
-    name: default
+    name: {$if: cluster.kopsDefaults, $then: csi-hostpath-snapclass, $else: default}
     annotations: {snapshot.storage.kubernetes.io/is-default-class: "true"}
   driver: ${let.driver}
   deletionPolicy: Delete

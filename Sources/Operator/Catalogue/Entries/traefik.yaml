@@ -3,9 +3,11 @@ name: traefik
 field: traefik
 chart: true
 namespace: traefik
-releases: [{version: 41.3.0, kubernetes: ">=1.25.0"}]
+releases:
+- {version: 43.4.0, appVersion: v3.8.3, kubernetes: ">=1.30.0", files: [traefik-43.4.0.tgz]}
+- {version: 41.7.1, appVersion: v3.7.14, kubernetes: ">=1.25.0", files: [traefik-41.7.1.tgz]}
+- {version: 41.3.0, appVersion: v3.7.11, kubernetes: ">=1.25.0", former: true, files: [traefik-41.3.0.tgz]}
 source: https://traefik.github.io/charts/traefik
-files: [traefik-41.3.0.tgz]
 otherReleases:
   version: ${version}
   files: ["traefik-${version}.tgz"]

@@ -3,7 +3,14 @@ name: vsphere-csi-driver
 field: cloudConfig.csiDriver
 provides: [claims]
 clouds: [vsphere]
-releases: [{version: v3.7.3, kubernetes: ">=1.33.0"}]
+releases:
+- version: v3.7.5
+  kubernetes: ">=1.33.0"
+  source: https://raw.githubusercontent.com/kubernetes-sigs/vsphere-csi-driver/6a7daacbac1e9af04eb2f6aabea223f0c4892471/manifests/vanilla
+  files:
+    namespace.yaml: 3585db4e4ff02c86d515c5be94ca67443c25733a4013246ca1ad8ba8cf7b885f
+    vsphere-csi-driver.yaml: 138fe636ed56095ecff816da055611ce1f34d2b61265aefb5ec0612b69a345c2
+- {version: v3.7.3, kubernetes: ">=1.33.0", former: true}
 source: https://raw.githubusercontent.com/kubernetes-sigs/vsphere-csi-driver/27ec91d0a0fc820724cc5d7a0a2f69d12bc4ff34/manifests/vanilla
 files:
   namespace.yaml: 3585db4e4ff02c86d515c5be94ca67443c25733a4013246ca1ad8ba8cf7b885f

@@ -50,7 +50,7 @@ extension TopLevelObject {
         document["spec"] = spec
         let malformed = strays + Schema.kops.problems(of: spec, as: Self.schema, at: path)
         var unsupported: [SpecProblem] = []
-        let stated = IdleFields.removing(from: spec, ofType: Self.schema)
+        let stated = IdleFields.removing(from: ContainerdEquivalents.moving(in: spec), ofType: Self.schema)
         let (rest, warnings) = HarmlessFields.removing(from: stated, ofType: Self.schema)
         // An object may have had nothing else.
         let effective = warnings.isEmpty ? rest : IdleFields.removing(from: rest, ofType: Self.schema)

@@ -21,6 +21,8 @@ package protocol CloudRules: Sendable {
     func complete(_ spec: inout ClusterSpec, from declared: ClusterSpec)
     /// Fills the cloud's own fields that a complete spec leaves to what is published.
     func complete(_ spec: inout ClusterSpec, with defaults: PublishedDefaults)
+    /// The labels that kops gives every node of a group on this cloud.
+    func kopsLabels(of spec: InstanceGroupSpec) -> [String: String]
     /// Adds the cloud's own defaults to a group that has the common ones.
     func complete(_ spec: inout InstanceGroupSpec)
     /// The architecture of the machines that a spec launches; `nil` if the spec does not tell.
@@ -66,6 +68,7 @@ extension CloudRules {
     package func region(ofZone zone: String) -> String? { nil }
     package func complete(_ spec: inout ClusterSpec, from declared: ClusterSpec) {}
     package func complete(_ spec: inout ClusterSpec, with defaults: PublishedDefaults) {}
+    package func kopsLabels(of spec: InstanceGroupSpec) -> [String: String] { [:] }
     package func complete(_ spec: inout InstanceGroupSpec) {}
     package func architecture(of spec: InstanceGroupSpec) -> Architecture? {
         facts.launching.architecture

@@ -17,7 +17,7 @@ extension Cluster {
         var result = self
         if hasIdleZone { result.spec.dnsZone = nil }
         result.spec.completeAccess(name: metadata.name)
-        result.spec.completeNetwork(standard: rules?.defaults.networkCIDR)
+        result.spec.completeNetwork(standard: rules?.defaults.networkCIDR, asKops: hasKopsDefaults)
         result.spec.completeEtcd(groups, volumeSize: rules?.defaults.etcdVolumeSize ?? Self.standardVolumeSize)
         rules?.complete(&result.spec, from: spec)
         return result
@@ -38,7 +38,7 @@ extension ClusterSpec {
         topology = reach
     }
 
-    fileprivate mutating func completeNetwork(standard: IPv4CIDR?) {
+    fileprivate mutating func completeNetwork(standard: IPv4CIDR?, asKops: Bool) {
         let nonMasquerade = nonMasqueradeCIDR ?? Self.standardNonMasqueradeCIDR
         clusterDNSDomain = clusterDNSDomain ?? kubeDNS?.domain ?? "cluster.local"
         networkCIDR = networkCIDR ?? standard
@@ -46,6 +46,12 @@ extension ClusterSpec {
         nonMasqueradeCIDR = nonMasquerade
         // Pods get the upper half and Services the lowest eighth, so they cannot overlap.
         podCIDR = podCIDR ?? nonMasquerade.subnet(addingBits: 1, number: 1)
+        // kops gives Services the same range whatever the others are.
+        if asKops, let usual = Self.standardNonMasqueradeCIDR.subnet(addingBits: 3, number: 0),
+            !([podCIDR, networkCIDR] + subnets.map(\.cidr)).contains(where: { $0?.overlaps(usual) == true })
+        {
+            serviceClusterIPRange = serviceClusterIPRange ?? usual
+        }
         serviceClusterIPRange = serviceClusterIPRange ?? nonMasquerade.subnet(addingBits: 3, number: 0)
         var dns = kubeDNS ?? KubeDNSSpec()
         dns.domain = dns.domain ?? clusterDNSDomain
@@ -109,6 +115,9 @@ extension InstanceGroup {
             result.spec.subnets = subnets.filter { $0.type != .utility }.map(\.name)
         }
         rules?.complete(&result.spec)
+        if cluster.hasKopsDefaults, let labels = rules?.kopsLabels(of: result.spec) {
+            result.spec.nodeLabels.merge(labels) { stated, _ in stated }
+        }
         return result
     }
 }

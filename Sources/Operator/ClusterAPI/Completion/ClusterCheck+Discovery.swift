@@ -14,7 +14,7 @@ extension Cluster {
     /// Whether its names belong in a zone of the cloud that the spec does not name.
     package var wantsHostedZone: Bool {
         spec.dnsZone == nil && dnsServer == nil && !metadata.name.hasSuffix(".k8s.local")
-            && spec.topology != nil && spec.topology?.dns?.type != .unpublished
+            && (spec.topology != nil || hasKopsDefaults) && spec.topology?.dns?.type != .unpublished
     }
 
     /// Whether its name is below `k8s.local`, for which kops ignores `dnsZone`, and the zone is none that could serve it.

@@ -16,7 +16,9 @@ extension ClusterCheck {
             ]
         }
         var problems: [SpecProblem] = []
-        if let machines = full.networkCIDR, machines.overlaps(shared) {
+        // As kops reads them, a subnet that stands for its network only has to avoid the ranges that are in use.
+        let isSubnet = rules.has(.regionalSubnets) && cluster.spec.networkCIDR == nil
+        if let machines = full.networkCIDR, !isSubnet, machines.overlaps(shared) {
             problems.append(
                 SpecProblem(
                     spec.key("networkCIDR"),
@@ -25,10 +27,19 @@ extension ClusterCheck {
                 )
             )
         }
-        for (name, network) in [("podCIDR", full.podCIDR), ("serviceClusterIPRange", full.serviceClusterIPRange)] {
-            guard let network, !shared.contains(network) else { continue }
+        if let pods = full.podCIDR, !shared.contains(pods) {
+            problems.append(SpecProblem(spec.key("podCIDR"), "\(pods) is outside nonMasqueradeCIDR \(shared)"))
+        }
+        for (name, range) in [("podCIDR", full.podCIDR), ("serviceClusterIPRange", full.serviceClusterIPRange)] {
+            let machines = [full.networkCIDR].compactMap(\.self) + full.additionalNetworks
+            guard let range, isSubnet || !shared.contains(range), let other = machines.first(where: range.overlaps)
+            else { continue }
             problems.append(
-                SpecProblem(spec.key(name), "\(network) is outside nonMasqueradeCIDR \(shared)")
+                SpecProblem(
+                    spec.key(name),
+                    "\(range) overlaps the machines' network \(other)",
+                    remedy: "set it to another range"
+                )
             )
         }
         return problems + podProblems() + serviceProblems()

@@ -9,14 +9,24 @@ extension Cluster {
     /// `true` for a cluster that was created as kops by a release that tags existing subnets.
     package static let subnetTagsAnnotation = "kopslite.io/subnet-tags"
 
+    /// `true` for a cluster in which an absent field means what it means in kops; a new one with kops' conventions gets it.
+    package static let kopsDefaultsAnnotation = "kopslite.io/kops-defaults"
+
+    package var hasKopsDefaults: Bool { metadata.annotations[Self.kopsDefaultsAnnotation] == "true" }
     package var tagsExistingSubnets: Bool { metadata.annotations[Self.subnetTagsAnnotation] == "true" }
     package var hasKopsConventions: Bool { metadata.annotations[Self.conventionsAnnotation] == "kops" }
 
     var conventionProblems: [SpecProblem] {
-        guard let text = metadata.annotations[Self.conventionsAnnotation], !["kops", "kopslite"].contains(text) else {
-            return []
-        }
-        let path = SpecPath("metadata", "annotations").key(Self.conventionsAnnotation)
-        return [SpecProblem(path, value: text, isNot: "known", remedy: "use kops or kopslite")]
+        [(Self.conventionsAnnotation, ["kops", "kopslite"]), (Self.kopsDefaultsAnnotation, ["true", "false"])]
+            .compactMap { key, choices in
+                guard let text = metadata.annotations[key], !choices.contains(text) else { return nil }
+                let path = SpecPath("metadata", "annotations").key(key)
+                return SpecProblem(
+                    path,
+                    value: text,
+                    isNot: "known",
+                    remedy: "use \(choices.joined(separator: " or "))"
+                )
+            }
     }
 }

@@ -4,7 +4,7 @@
 enum EtcdMetricsCheck {
     /// Those of etcd, gossip, Kubernetes' components and add-ons.
     private static let reserved: Set<Int> = [
-        2379, 2380, 2382, 2383, 3999, 4000, 9100, 10248, 10249, 10250, 10256, 10257, 10258, 10259, 21362,
+        2379, 2380, 2383, 3999, 4000, 9100, 10248, 10249, 10250, 10256, 10257, 10258, 10259, 21362,
     ]
 
     /// Released clusters have protokube's port, and work with it as long as the store does.
@@ -22,7 +22,7 @@ enum EtcdMetricsCheck {
     }
 
     static func problems(of spec: ClusterSpec, at path: SpecPath) -> [SpecProblem] {
-        var taken = reserved
+        var taken = reserved.union([spec.displacedEventsPort ?? 2382])
         let proxy = spec.kubeProxy["metricsBindAddress"]?.argument.split(separator: ":").last
         if let port = proxy.flatMap({ Int($0) }) { taken.insert(port) }
         func problem(_ text: String, at path: SpecPath) -> SpecProblem? {
@@ -56,7 +56,29 @@ enum EtcdMetricsCheck {
     }
 }
 
+extension ClusterSpec {
+    fileprivate var etcdMetricsURLs: [EtcdURL] {
+        etcdClusters.flatMap { $0.config.metricsURLs ?? [] }.compactMap { EtcdURL($0) }
+    }
+
+    /// The port for the clients of the etcd for events, if metrics have the usual one, as in kops' own tests.
+    var displacedEventsPort: Int? { etcdMetricsURLs.contains { $0.port == 2382 } ? 2381 : nil }
+}
+
 extension ResolvedCluster {
+    /// A running etcd keeps its port, since control planes that differ in it could not check each other.
+    package func refuseMetricsOnEventsPort() throws {
+        guard let port = defaults.eventsPort, cluster.spec.etcdMetricsURLs.contains(where: { $0.port == port }) else {
+            return
+        }
+        let problem = SpecProblem(
+            SpecPath("spec", "etcdClusters"),
+            "gives etcd's metrics the port \(port), on which this cluster's etcd for events runs",
+            remedy: "use another one, such as 2384"
+        )
+        throw SpecError(subject: "Cluster \(name)", problems: [problem])
+    }
+
     /// The TCP ports of control planes that workers may reach: all but etcd's and the one of protokube.
     package func portsOpenToWorkers(besides etcd: ClosedRange<Int>) -> [ClosedRange<Int>] {
         let peers = ControlPlaneConfig.peerPort
@@ -66,7 +88,6 @@ extension ResolvedCluster {
 
     /// The ports of etcd's metrics that other machines may reach, although they lie in a range that is closed to them.
     package func etcdMetricsPorts(within closed: ClosedRange<Int>) -> [Int] {
-        let urls = etcdClusters.flatMap { $0.metricsURLs ?? [] }.compactMap { EtcdURL($0) }
-        return urls.filter { !$0.isLoopback && closed.contains($0.port) }.map(\.port)
+        cluster.spec.etcdMetricsURLs.filter { !$0.isLoopback && closed.contains($0.port) }.map(\.port)
     }
 }

@@ -13,6 +13,9 @@ package struct PublishedDefaults: Sendable, Equatable {
     /// Whether the machines enforce NetworkPolicies, if the cluster has the default network.
     package var enforcesPolicies = false
 
+    /// The port for the clients of the etcd for events.
+    package var eventsPort: Int?
+
     /// None, as for a cluster that comes from kops.
     package init() {}
 
@@ -22,6 +25,7 @@ package struct PublishedDefaults: Sendable, Equatable {
         drainsOnNotice = published.terminationQueue != nil
         pinsLocalClaims = published.pinsLocalClaims == true
         enforcesPolicies = published.publishesPolicies == true
+        eventsPort = published.etcdClusters.first { $0.name == "events" }?.clientPort
     }
 
     package static func ofNewCluster(in cloud: CloudFacts) -> Self {

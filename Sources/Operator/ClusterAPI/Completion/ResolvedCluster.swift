@@ -31,6 +31,8 @@ package struct ResolvedCluster: Sendable, Equatable {
     package var instances: [String: String] = [:]
     /// What the add-ons of the catalogue need, which only an update knows.
     package var addonNeeds: [AddonNeeds] = []
+    /// The most pods that the machines of some groups have addresses for, by the group's name; only an update knows them.
+    package var podLimits: [String: Int] = [:]
     /// The architectures of each group, by its name, where more is known of them than the specs say.
     package var foundArchitectures: [String: [Architecture]] = [:]
     /// Whether its machines have so far pulled the images of the control plane and of kube-proxy.
@@ -57,7 +59,11 @@ package struct ResolvedCluster: Sendable, Equatable {
     /// All etcd clusters as in machines' configurations, `main` first.
     package var etcdClusters: [EtcdClusterConfig] {
         EtcdClusterConfig.names.compactMap { name in
-            cluster.spec.etcdClusters.first { $0.name == name }?.config
+            var config = cluster.spec.etcdClusters.first { $0.name == name }?.config
+            if name == "events", let port = defaults.eventsPort ?? cluster.spec.displacedEventsPort {
+                config?.clientPort = port
+            }
+            return config
         }
     }
 

@@ -27,7 +27,9 @@ extension ResolvedCluster {
     /// Without any audiences the issuers are the audiences, so they stay among them: the tokens in use name them.
     var issuerFlags: [String: String] {
         let issuers = tokenIssuers
-        let audiences = cluster.spec.kubeAPIServer["apiAudiences"]?.elements ?? []
+        let stated = cluster.spec.kubeAPIServer["apiAudiences"]?.elements ?? []
+        // The first one is that of the pods' tokens.
+        let audiences = stated.isEmpty && cluster.hasKopsDefaults ? issuers + ["kubernetes.svc.default"] : stated
         let flags: [String: String?] = [
             "service-account-issuer": issuers.count > 1 ? issuers.joined(separator: "\n") : nil,
             "service-account-jwks-uri": publicIssuer.map { "\($0)/openid/v1/jwks" },

@@ -34,7 +34,7 @@ extension AssetLock.Entry {
         let resolver = AddonResolver(cluster: cluster, earlier: earlier, world: world)
         let files = resolver.files
         var entries: [Self] = []
-        for addon in resolver.chosen where addon.isManaged {
+        for addon in try await resolver.available().addons where addon.isManaged {
             let locked = earlier?.index.addons[Addon.Origin.catalogue.key(of: addon.name)]?.files ?? []
             for file in addon.files {
                 var entry = locked.first { $0.path == file.path && $0.sha256 == file.sha256 ?? $0.sha256 }

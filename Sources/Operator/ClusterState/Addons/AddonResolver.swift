@@ -71,10 +71,40 @@ package struct AddonResolver {
         catalogue.addons(
             of: cluster,
             account: account ?? earlier?.index.account ?? Catalogue.unknownAccount,
-            found: found ?? earlier?.index.found ?? [:]
+            found: found ?? earlier?.index.found ?? [:],
+            published: earlier?.index
         ) { name in
             earlier.map { $0.isLost || $0.index.addons[Addon.Origin.catalogue.key(of: name)] != nil } ?? true
         }
+    }
+
+    /// The same, each at the first of its releases whose files can be had, and warnings about those that stay behind.
+    package func available() async throws -> (addons: [CatalogueAddon], warnings: [String]) {
+        var addons = chosen
+        var warnings = addons.filter(\.isManaged).compactMap(\.advice)
+        for (index, addon) in addons.enumerated() where addon.isManaged {
+            guard let former = addon.fallbacks.first, let file = addon.files.first, try await lacks(file, of: addon)
+            else { continue }
+            if earlier?.index.addons[Addon.Origin.catalogue.key(of: addon.name)]?.version != former.version,
+                let other = former.files.first, try await lacks(other, of: former)
+            {
+                continue
+            }
+            addons[index] = former
+            warnings.append(
+                "the add-on \(addon.name) is at \(former.version), since \(addon.version) cannot be had; copy"
+                    + " \(file.url) and the release's other files to \(file.path.dropLast(file.path.split(separator: "/").last?.count ?? 0)) in the file repository"
+            )
+        }
+        return (addons, warnings)
+    }
+
+    /// Any other fault of a file is left to whoever needs it.
+    private func lacks(_ file: AddonFile, of addon: CatalogueAddon) async throws -> Bool {
+        do { _ = try await files.fetch(file, of: addon.name, locked: nil) } catch let failure as Failure {
+            return failure.code == AddonReader.unavailable || earlier != nil && AddonFiles.isUnread(failure)
+        }
+        return false
     }
 
     /// The names of the defaults that a running cluster lacks, although its spec does not say so.
@@ -104,7 +134,8 @@ package struct AddonResolver {
     }
 
     package func resolve() async throws -> ResolvedAddons {
-        var result = ResolvedAddons()
+        let (chosen, warnings) = try await available()
+        var result = ResolvedAddons(warnings: warnings)
         for addon in chosen { try await add(addon, to: &result) }
         if !chosen.isEmpty, let known = found ?? earlier?.index.found, !known.isEmpty {
             result.published.index.found = known
@@ -147,6 +178,15 @@ package struct AddonResolver {
         let old = (entry: earlier?.index.addons[key], manifest: earlier?.manifests[key])
         var entry = AddonIndex.Entry()
         entry.isManaged = addon.isManaged && !cluster.canReturnToKops && (addon.isStated || earlier?.isLost != true)
+        if entry.isManaged, let field = addon.openVersionField, old.entry?.version == nil,
+            old.entry != nil || earlier?.isLost == true
+        {
+            entry.isManaged = false
+            result.warnings.append(
+                "the add-on \(addon.name) is left as it is, since its release is not known and it must not skip one; set"
+                    + " \(field) to that of its pods' image"
+            )
+        }
         if entry.isManaged {
             (entry.version, entry.isRequired, entry.inputs) = (
                 addon.version, addon.isPodNetwork ? true : nil, ["recipe": recipe.sha256]

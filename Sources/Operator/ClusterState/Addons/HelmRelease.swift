@@ -8,12 +8,12 @@ import Core
 struct HelmRelease: Sendable {
     /// Only tests put another in its place, and `make check-pins` reads it.
     ///
-    /// - Source: the checksums in the release notes at https://github.com/helm/helm/releases/tag/v4.2.0.
+    /// - Source: kubespray's copy of helm's checksums, `roles/kubespray_defaults/vars/main/checksums.yml` at f8cebcb7f.
     @TaskLocal static var pinned = HelmRelease(
-        version: "4.2.0",
+        version: "4.3.3",
         digests: [
-            .amd64: "97dbeb971be4ac4b27e3839976d9564c0fb35c6f3b1da89dd1e292d236af4096",
-            .arm64: "1f8de130dfbd04de64978e7b852a7a547be1404956a366608276d2520b678670",
+            .amd64: "6cdf79e68da335e67f615c89c9ff090ff4733dbfef5ee8fd5f93ffbdd7460656",
+            .arm64: "4df87b2eb63600185b960efb3eb16524e4cc50a0165555943639fae4ca462637",
         ]
     )
 

@@ -80,14 +80,14 @@ package struct ClusterRepository: Sendable {
                 names.isEmpty ? "no clusters found in \(store.url)" : "there is no cluster \(name) in \(store.url)",
                 remedy:
                     "this machine has its keyring; if the store has lost it: kopslite recover cluster \(name) --from FILE"
-            )
+            ).lacking("cluster", name)
         }
-        guard !names.isEmpty else { throw noClusters() }
+        guard !names.isEmpty else { throw noClusters().lacking("cluster", name) }
         let near = Spelling.nearest(to: name, in: names)
         throw CommandFailure(
             "there is no cluster \(name) in \(store.url)",
             remedy: near.map { "did you mean \($0)?" } ?? "existing clusters: \(names.joined(separator: ", "))"
-        )
+        ).lacking("cluster", name)
     }
 
     /// A cluster's cloud, even if its spec is lost, because restoring a spec may have to wait for lost keys.

@@ -13,6 +13,8 @@ package struct CommandFailure: PossibleDamage, CustomStringConvertible {
     /// The exit code; 2 only if a check has failed, such as `validate` or `get drift`.
     package let exitCode: Int32
     package private(set) var isDamage = false
+    /// kops' words for the object that does not exist, which programs look for.
+    package private(set) var absence: String?
 
     package init(_ message: String, remedy: String? = nil, exitCode: Int32 = 1) {
         self.init(reasons: [message + (remedy.map { "; \($0)" } ?? "")], exitCode: exitCode)
@@ -28,6 +30,13 @@ package struct CommandFailure: PossibleDamage, CustomStringConvertible {
     package var asDamage: CommandFailure {
         var failure = self
         failure.isDamage = true
+        return failure
+    }
+
+    /// The same failure, saying that there is no object of a kind with a name, if one was named.
+    package func lacking(_ kind: String, _ name: String?) -> CommandFailure {
+        var failure = self
+        failure.absence = name.map { "\(kind) not found \"\($0)\"" }
         return failure
     }
 

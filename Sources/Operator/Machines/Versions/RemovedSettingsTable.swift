@@ -5,8 +5,8 @@ extension RemovedSettings {
     /// The kind is `gate`, `locked-on`, `locked-off`, `api`, `plugin`, or the component of a flag. A row of 1.30 may hold for
     /// earlier releases too.
     ///
-    /// - Source: from 1.30 to 1.34, the real programs, as `Tests/tools/removed-settings` asks them. Otherwise Kubernetes'
-    ///   changelogs and its lists of feature gates and API packages; the locks from 1.35 on are from copies of those lists.
+    /// - Source: from 1.35 on, `Tests/tools/removed-gates` writes the rows about gates from Kubernetes' own lists. From 1.30 to 1.34,
+    ///   `Tests/tools/removed-settings` asks the real programs. The rest is from Kubernetes' changelogs and its API packages.
     static let table = """
         21 gate AttachVolumeLimit BlockVolume CSIBlockVolume CSIDriverRegistry CSIMigrationAWSComplete
         21 gate CSIMigrationAzureDiskComplete CSIMigrationAzureFileComplete CSIMigrationGCEComplete
@@ -60,7 +60,7 @@ extension RemovedSettings {
         30 locked-on MinDomainsInPodTopologySpread NewVolumeManagerReconstruction NodeOutOfServiceVolumeDetach
         30 locked-on PodHostIPs ReadWriteOncePod RemainingItemCount ServerSideApply ServerSideFieldValidation
         30 locked-on ServiceNodePortStaticSubrange StableLoadBalancerNodeSet ValidatingAdmissionPolicy WatchBookmark
-        30 locked-on ZeroLimitedNominalConcurrencyShares
+        30 locked-on PodSchedulingReadiness ZeroLimitedNominalConcurrencyShares
         30 plugin SecurityContextDeny
         31 api resource.k8s.io/v1alpha2
         31 gate APIPriorityAndFairness CSIMigrationRBD CSINodeExpandSecret ConsistentHTTPGetHandlers
@@ -112,9 +112,9 @@ extension RemovedSettings {
         34 locked-on SchedulerQueueingHints SeparateTaintEvictionController StreamingCollectionEncodingToJSON
         34 locked-on StreamingCollectionEncodingToProtobuf StructuredAuthenticationConfiguration WinDSR WinOverlay
         35 api storagemigration.k8s.io/v1alpha1
-        35 gate AllowServiceLBStatusOnNonLB ComponentSLIs CronJobsScheduledAnnotation LoadBalancerIPMode
-        35 gate SizeMemoryBackedVolumes StrictCostEnforcementForVAP StrictCostEnforcementForWebhooks
-        35 gate UserNamespacesPodSecurityStandards
+        35 gate AllowServiceLBStatusOnNonLB ComponentSLIs CronJobsScheduledAnnotation LoadBalancerIPMode PodIndexLabel
+        35 gate ProbeHostPodSecurityStandards SizeMemoryBackedVolumes StatefulSetAutoDeletePVC
+        35 gate StrictCostEnforcementForVAP StrictCostEnforcementForWebhooks UserNamespacesPodSecurityStandards
         35 kubelet pod-infra-container-image
         35 locked-off AllowOverwriteTerminationGracePeriodSeconds
         35 locked-on AggregatedDiscoveryRemoveBetaType DisableAllocatorDualWrite DynamicResourceAllocation
@@ -122,14 +122,15 @@ extension RemovedSettings {
         35 locked-on PodObservedGenerationTracking PreferSameTrafficDistribution SupplementalGroupsPolicy
         35 locked-on SystemdWatchdog
         36 api autoscaling/v2beta1 autoscaling/v2beta2 scheduling.k8s.io/v1alpha1
-        36 gate CSIMigrationPortworx HonorPVReclaimPolicy InTreePluginPortworxUnregister ServiceTrafficDistribution
-        36 gate TopologyAwareHints WatchFromStorageWithoutResourceVersion
+        36 gate CSIMigrationPortworx HonorPVReclaimPolicy InPlacePodVerticalScalingAllocatedStatus
+        36 gate InTreePluginPortworxUnregister MemoryManager ServiceTrafficDistribution
+        36 gate StructuredAuthorizationConfiguration TopologyAwareHints WatchFromStorageWithoutResourceVersion
         36 locked-off GitRepoVolumeDriver SeparateCacheWatchRPC
         36 locked-on CSIServiceAccountTokenSecrets DRAAdminAccess DeclarativeValidation DisableNodeKubeProxyVersion
         36 locked-on ExternalServiceAccountTokenSigner ImageVolume KubeletFineGrainedAuthz KubeletPSI
         36 locked-on KubeletPodResourcesDynamicResources KubeletPodResourcesGet MutableCSINodeAllocatableCount
-        36 locked-on NodeLogQuery ProcMountType SELinuxChangePolicy SELinuxMountReadWriteOncePod UserNamespacesSupport
-        36 locked-on VolumeAttributesClass
+        36 locked-on NodeLogQuery ProcMountType SELinuxChangePolicy SELinuxMountReadWriteOncePod
+        36 locked-on TopologyManagerPolicyOptions UserNamespacesSupport VolumeAttributesClass
         37 api scheduling.k8s.io/v1alpha2
         37 gate APIServerTracing AnonymousAuthConfigurableEndpoints AnyVolumeDataSource AuthorizeNodeWithSelectors
         37 gate AuthorizeWithSelectors BtreeWatchCache ConsistentListFromCache GangScheduling JobBackoffLimitPerIndex
@@ -150,5 +151,19 @@ extension RemovedSettings {
         37 locked-on InPlacePodVerticalScalingInitContainers NodeDeclaredFeatures PLEGOnDemandRelist
         37 locked-on PodReadyToStartContainersCondition RelaxedServiceNameValidation
         37 locked-on WatchCacheInitializationPostStartHook
+        38 api resource.k8s.io/v1beta1
+        38 gate AggregatedDiscoveryRemoveBetaType AllowOverwriteTerminationGracePeriodSeconds CRDValidationRatcheting
+        38 gate CustomResourceFieldSelectors DisableAllocatorDualWrite DynamicResourceAllocation ExecProbeTimeout
+        38 gate InPlacePodVerticalScaling JobManagedBy KubeletTracing MatchLabelKeysInPodAffinity
+        38 gate MultiCIDRServiceAllocator NFTablesProxyMode NodeSwap PodGroupPreemptionPolicy PodSchedulingReadiness
+        38 gate PreferSameTrafficDistribution RecoverVolumeExpansionFailure RecursiveReadOnlyMounts
+        38 gate RelaxedEnvironmentVariableValidation SeparateTaintEvictionController ServiceAccountTokenJTI
+        38 gate ServiceAccountTokenNodeBinding ServiceAccountTokenNodeBindingValidation ServiceAccountTokenPodNodeInfo
+        38 gate SupplementalGroupsPolicy SystemdWatchdog WinDSR WinOverlay WindowsHostNetwork
+        38 locked-on AuthorizePodWebsocketUpgradeCreatePermission DRADeviceBindingConditions DRADeviceTaintRules
+        38 locked-on DRADeviceTaints DRAPartitionableDevices ExtendWebSocketsToKubelet HPAGeneration
+        38 locked-on InPlacePodLevelResourcesVerticalScaling PodCertificateRequest PodLevelResources
+        38 locked-on PodLevelResourcesFixDefaulting PodLevelResourcesFixKubeletQOSClass PortForwardWebsockets
+        38 locked-on StrictIPCIDRValidation TranslateStreamCloseWebsocketRequests WatchList
         """
 }

@@ -44,7 +44,7 @@ package struct UpdateWarnings: UpdatePart {
             )
         }
         lines += cluster.rules.warnings(about: cluster.keeping(plan.context.cluster.defaults))
-        lines += plan.lock.imageWarnings + cluster.schedulingOffer
+        lines += plan.lock.imageWarnings + cluster.schedulingOffer + KopsDefaultsOffer.warnings(for: cluster)
         lines += Set(plan.changes.flatMap(\.warnings)).sorted()
         if let exposure = await repository.keyringExposure(of: cluster.cluster, cluster.groups + cluster.bastions) {
             lines.append(exposure)

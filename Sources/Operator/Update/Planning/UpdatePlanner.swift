@@ -84,11 +84,14 @@ package struct UpdatePlanner: UpdatePart {
         let enforcement = try await policies.decide(had: current.enforcesPolicies)
         var defaults = defaults(after: current)
         defaults.enforcesPolicies = enforcement.byDefault
+        defaults.eventsPort = current.eventsPort
         seen.cluster = seen.cluster.keeping(defaults)
+        try seen.cluster.refuseMetricsOnEventsPort()
         seen.cluster.formerControlPlaneGroups = try await former.groups(over: stored.inForce)
         let location = try await found?.location()
         var addons = try await AddonPlanner(context: seen, stored: stored).resolve(in: location?.account, beside: found)
         seen.cluster.addonNeeds = addons.needs
+        seen.cluster.podLimits = try await podLimits(of: seen.cluster, over: stored.inForce, asksCloud: found != nil)
         addons.warnings += enforcement.warnings
         let checked = try await SourceCheck(context: seen).admit(sources, with: addons.published, beside: stored)
         let planner = ChangePlanner(context: seen, stored: stored, checked: checked, found: found)
@@ -96,6 +99,19 @@ package struct UpdatePlanner: UpdatePart {
         // Forgetting an add-on that has gone is no reason for a generation of its own.
         guard plan.changes.publishes, let rest = try await policies.withoutRemovedEnforcer(addons) else { return plan }
         return try await planner.plan(with: rest, at: location, outdated)
+    }
+
+    /// As under kops, kubelet takes no more pods than its machine has addresses for.
+    private func podLimits(
+        of cluster: ResolvedCluster,
+        over inForce: CurrentConfiguration?,
+        asksCloud: Bool
+    ) async throws -> [String: Int] {
+        guard cluster.cluster.hasKopsDefaults, cluster.addonNeeds.contains(where: \.sharesMachineNetwork) else {
+            return [:]
+        }
+        if asksCloud, let cloud = cloud as? any PodLimiting { return try await cloud.podLimits(of: cluster) }
+        return (inForce?.nodes ?? [:]).compactMapValues { $0.flags["kubelet"]?["max-pods"].flatMap { Int($0) } }
     }
 
     /// A revert brings back the defaults of its generation, but only `false` ends the encryption of Secrets.

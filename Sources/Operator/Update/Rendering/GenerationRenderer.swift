@@ -199,6 +199,11 @@ struct GenerationRenderer {
             }
             if !needs.chains.isEmpty { config.addonChains = (config.addonChains ?? []) + needs.chains }
         }
+        if let limit = cluster.podLimits[config.instanceGroup], config.flags["kubelet"]?["max-pods"] == nil,
+            config.kubeletConfiguration?["maxPods"] == .none
+        {
+            config.flags["kubelet", default: [:]]["max-pods"] = "\(limit)"
+        }
         let digests = addons.digests(rolling: config.role)
         if !digests.isEmpty { config.addonDigests = digests }
     }

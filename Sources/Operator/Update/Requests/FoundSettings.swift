@@ -32,8 +32,7 @@ package struct FoundSettings {
         let isOfficial =
             cluster.cluster.spec.assets?.fileRepository ?? AssetCatalogue.releaseSite == AssetCatalogue.releaseSite
         let mayLackEtcd = isOfficial && cluster.isEtcdImplied && cluster.etcd.version == Cluster.standardEtcdVersion
-        let finder =
-            leavesMachines || !cluster.cluster.wantsHostedZone ? nil : try world.cloud(for: request) as? any ZoneFinding
+        let finder = try zoneFinder()
         let releases = CurrentRelease.allCases.filter {
             $0.isDeclared(for: cluster.kubernetesVersion) && cluster.takeover == nil
                 && ($0 != .etcd || cluster.isEtcdImplied)
@@ -51,7 +50,8 @@ package struct FoundSettings {
             && !cluster.bastions.isEmpty
         let ranges = try await networkRanges(isNew: isNew)
         let needsPrivateZone = finder != nil && cluster.cluster.spec.topology?.dns?.type == .private
-        guard isNew || namesBastions || needsPrivateZone || !ranges.isEmpty else { return (request, []) }
+        let needsName = finder != nil && cluster.cluster.hasKopsDefaults
+        guard isNew || needsName || namesBastions || needsPrivateZone || !ranges.isEmpty else { return (request, []) }
         let specs = try await repository.pinned(cluster.name).authenticSpecs(cluster.name)
         let name = "spec/cluster.json"
         let declared = try JSONValue(parsing: specs[name]?.bytes ?? [])
@@ -69,10 +69,14 @@ package struct FoundSettings {
                 )
             }
             document["spec"]?["dnsZone"] = .string(zone)
-        } else if let finder, namesBastions || isNew && declared.member(at: "spec.topology.dns.type") == "Public" {
+        } else if let finder,
+            namesBastions || needsName || isNew && declared.member(at: "spec.topology.dns.type") == "Public"
+        {
             try repository.requireStore(for: cluster.rules)
-            let zone = try await finder.zone(containing: cluster.name, isPrivate: false)
-            if let zone, !requiringDNS, !namesBastions, let taken = try await takenName(in: zone, of: finder) {
+            let zone = try await publicZone(of: finder, isRequired: needsName)
+            if let zone, !requiringDNS, !needsName, !namesBastions,
+                let taken = try await takenName(in: zone, of: finder)
+            {
                 warnings.append(
                     "\(taken) is taken in the hosted zone \(zone), so the cluster gets no name in DNS;"
                         + " to give it one, delete that record and set spec.dnsZone"
@@ -109,12 +113,34 @@ package struct FoundSettings {
             }
         }
         guard document != declared else { return (request, warnings) }
-        changed[name] = try document.encoded()
+        changed[name] = try AddedFields.recording(in: document, beyond: declared).encoded()
         let edit = try DeclarationEdit(of: cluster.name, from: specs, to: changed)
         let found = try await resolved(changed)
         return (
             UpdateRequest(repository: repository, cluster: found, source: .edit(edit), options: request.options),
             warnings
+        )
+    }
+
+    private func zoneFinder() throws -> (any ZoneFinding)? {
+        guard !leavesMachines, cluster.cluster.wantsHostedZone, cluster.rules.has(.dnsZone),
+            let finder = try world.cloud(for: request) as? any ZoneFinding
+        else { return nil }
+        return finder.offersZones || cluster.cluster.hasKopsDefaults ? finder : nil
+    }
+
+    /// As in kops, a cluster with its defaults has a name in DNS unless its spec says otherwise.
+    private func publicZone(of finder: any ZoneFinding, isRequired: Bool) async throws -> String? {
+        let name = cluster.cluster.spec.masterPublicName ?? cluster.name
+        let waiver = "to do without that name, set spec.topology.dns.type to None"
+        if isRequired, cluster.cluster.spec.api?.loadBalancer != nil, !cluster.rules.has(.balancerNames) {
+            throw CommandFailure("\(name) cannot name a load balancer on \(cluster.rules.title)", remedy: waiver)
+        }
+        let zone = try await finder.zone(containing: cluster.name, isPrivate: false)
+        guard zone == nil, isRequired else { return zone }
+        throw CommandFailure(
+            "spec.dnsZone: is missing, and the caller sees no public hosted zone for \(name)",
+            remedy: "create that zone or name it; \(waiver)"
         )
     }
 
@@ -129,14 +155,14 @@ package struct FoundSettings {
         among specs: [String: [UInt8]]
     ) async throws -> JSONValue? {
         for version in release.candidates {
-            var written = try Cluster(document: document)
-            if release == .etcd, written.spec.etcdClusters.isEmpty {
-                written.spec.etcdClusters = cluster.cluster.spec.etcdClusters
-                for index in written.spec.etcdClusters.indices { written.spec.etcdClusters[index].version = nil }
+            let written = try Cluster(document: document).editing { written in
+                if release == .etcd, written.spec.etcdClusters.isEmpty {
+                    written.spec.etcdClusters = cluster.cluster.spec.etcdClusters
+                    for index in written.spec.etcdClusters.indices { written.spec.etcdClusters[index].version = nil }
+                }
+                release.declare(in: &written, version: version)
             }
-            let before = written.document
-            release.declare(in: &written, version: version)
-            guard written.document != before else { return document }
+            guard written.document != document else { return document }
             var changed = specs
             changed["spec/cluster.json"] = try written.document.encoded()
             let candidate = try await resolved(changed)

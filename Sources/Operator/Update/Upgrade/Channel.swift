@@ -29,7 +29,7 @@ package struct Channel: Sendable {
         name: "stable",
         entries: [
             KubernetesVersion.standard.description,
-            "1.36.5", "1.35.9", "1.34.12", "1.33.13", "1.32.13", "1.31.14", "1.30.14", "1.29.14", "1.28.15", "1.27.16",
+            "1.36.8", "1.35.12", "1.34.13", "1.33.13", "1.32.13", "1.31.14", "1.30.14", "1.29.14", "1.28.15", "1.27.16",
             "1.26.15", "1.25.16", "1.24.17", "1.23.17", "1.22.17", "1.21.14", "1.20.15",
         ].compactMap { KubernetesVersion($0) }.map {
             Entry(range: VersionRange(">=\($0.minorText).0"), recommended: $0)

@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-import Catalogue
 import ClusterAPI
 import ClusterState
 import Core
@@ -110,9 +109,6 @@ extension ClusterUpgrade {
         let commands = UpdateCommands(clusterName: name)
         _ = try await VersionCheck(cluster: cluster, repository: repository, world: world, commands: commands).run()
         if let published { try await refuseFatalSettings(in: cluster, after: published) }
-        if published != nil, let skipped = SkippedMinor.first(from: declaration.cluster, to: cluster, in: .standard) {
-            throw CommandFailure(skipped.message, remedy: skipped.remedy)
-        }
     }
 
     private func refusal(ofSkipTo release: KubernetesVersion) -> CommandFailure {

@@ -151,8 +151,10 @@ extension AccountCheck {
             guard (error as? Failure)?.isCloudDenial == true else {
                 return result.note(error, about: "the policies")
             }
-            let all = needed + PermissionTable.actions(for: [.checks])
-            result.grantOfAll = principal.command(granting: OperatorPolicy.document(allowing: all))
+            let all = needed + PermissionTable.actions(for: [.checks, .indirect])
+            result.grantOfAll = principal.command(
+                granting: OperatorPolicy.document(allowing: all, adding: [OperatorPolicy.keyStatement])
+            )
             return result.notes.append(
                 "the caller may not read its own policies; for all that it needs, run kopslite toolbox policy"
             )
@@ -165,7 +167,7 @@ extension AccountCheck {
         let missing = needed.filter(policies.omit)
         guard !missing.isEmpty else { return }
         // With these, the next attempt can ask what this one may not.
-        let granted = missing + PermissionTable.actions(for: [.checks]).filter(policies.omit)
+        let granted = missing + PermissionTable.actions(for: [.checks, .indirect]).filter(policies.omit)
         result.lacks.append(
             AccountSurvey.Lack(
                 "\(caller["Arn"]) may not call \(missing.joined(separator: ", "))",
@@ -204,7 +206,12 @@ extension AccountCheck {
             _ = try await PublicFolder(location.url, owner: caller["Account"], client: client)
                 .stored(DiscoveryStore.keysName)
         } catch let failure as Failure where failure.isCloudDenial {
-            let policy = OperatorPolicy.document(allowing: [], in: BucketLocation(url: location.url).map { [$0] } ?? [])
+            let folders = BucketLocation(url: location.url).map { [$0] } ?? []
+            let policy = OperatorPolicy.document(
+                allowing: [],
+                in: folders,
+                adding: folders.map(OperatorPolicy.publishing)
+            )
             result.lacks.append(
                 AccountSurvey.Lack(
                     "\(caller["Arn"]) may not read the discovery store \(location.url)",

@@ -17,6 +17,7 @@ enum PermissionTable {
         case issuer = "roles for pods"
         case parameter = "an image that a parameter names"
         case takeover = "a takeover from kops"
+        case indirect = "what AWS checks for a load balancer in some accounts"
         case checks = "the checks of permissions and quotas"
     }
 
@@ -191,6 +192,7 @@ enum PermissionTable {
         Row(elb, "RemoveTags", for: .balancer, .deleting(BalancerSettings.kind)),
         Row(elb, "DescribeListeners DescribeLoadBalancerAttributes DescribeTargetGroupAttributes", for: .balancer),
         Row(elb, "SetSecurityGroups SetSubnets", for: .balancer),
+        Row("ec2", "GetSecurityGroupsForVpc ValidateSecurityGroupQuotasForInterface", for: .indirect),
     ]
 
     private static let others: [Row] = [

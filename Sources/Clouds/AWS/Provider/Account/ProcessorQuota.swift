@@ -57,15 +57,37 @@ struct ProcessorQuota: Sendable {
         }
         guard let limit, wanted > limit else { return }
         let stopsMachines = used + needed > limit
-        let escape = "; declare fewer or smaller machines, or to go on anyway, export KOPSLITE_SKIP_AWS_CHECKS=1"
+        let shrinking = Self.shrinking(groups, by: used + needed - limit, of: cluster, size: size)
+        let choice =
+            shrinking.isEmpty ? "declare fewer or smaller machines" : "shrink the workers as below, or have it raised"
+        let escape = "; \(choice), or to go on anyway, export KOPSLITE_SKIP_AWS_CHECKS=1"
         survey.lacks.append(
             AccountSurvey.Lack(
                 "\(need), but the quota in \(client.region) is \(limit), with \(used) in use"
                     + (stopsMachines ? escape : ""),
-                commands: [request],
+                commands: shrinking + [request],
                 stopsMachines: stopsMachines
             )
         )
+    }
+
+    /// The commands that take some vCPUs from the largest groups of workers; none if no worker would be left.
+    private static func shrinking(
+        _ groups: [InstanceGroup],
+        by excess: Int,
+        of cluster: ResolvedCluster,
+        size: (InstanceGroup) -> Int
+    ) -> [String] {
+        let workers = groups.filter { $0.spec.role == SpecRole(.node) && size($0) > 0 }
+        var (counts, excess) = (workers.map { $0.spec.minSize ?? 0 }, excess)
+        while excess > 0 {
+            guard counts.reduce(0, +) > 1, let place = counts.lastIndex(of: counts.max() ?? 0) else { return [] }
+            counts[place] -= 1
+            excess -= size(workers[place])
+        }
+        return zip(workers, counts).filter { $0.spec.minSize != $1 }.map {
+            "kopslite set ig \($0.metadata.name) --name \(cluster.name) spec.minSize=\($1)"
+        }
     }
 
     private func counts(_ type: String, isSpot: Bool) -> Bool {

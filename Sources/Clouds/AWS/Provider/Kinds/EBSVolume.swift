@@ -96,6 +96,21 @@ struct EBSVolume: AWSObject, Tagged {
         try await account.ec2("ModifyVolume", parameters)
     }
 
+    /// EBS asks for the key only after the call has succeeded, and deletes the volume if it is refused.
+    static func explaining(_ failure: Failure) -> Failure {
+        guard failure.code == "did-not-converge", failure.message.hasPrefix(kind),
+            failure.message.contains("found nothing")
+        else { return failure }
+        let actions = OperatorPolicy.keyActions.joined(separator: ", ")
+        return Failure(
+            .permanent,
+            code: "volume-vanished",
+            "\(failure.message.prefix { $0 != " " }) has disappeared after its creation, as an encrypted one does if the caller may not use its key in KMS",
+            hint:
+                "check that the key, or the account's default key for EBS, is enabled, and allow the caller \(actions); kopslite toolbox policy has the statement"
+        )
+    }
+
     func remove(in account: AWSAccount) async throws {
         try await account.ec2("DeleteVolume", ["VolumeId": .string(id)])
     }

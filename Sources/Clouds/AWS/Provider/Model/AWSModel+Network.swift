@@ -59,8 +59,9 @@ extension AWSModel {
 
     private func subnet(_ subnet: SubnetSpec) -> (any AWSResource)? {
         guard subnet.id == nil, let cidr = subnet.cidr else { return nil }
+        let isBare = cluster.cluster.hasKopsDefaults && spec.cloudSettings.flag("DisableSubnetTags") == true
         let tags = identifyingTags(name(of: subnet)).adding([Subnet.typeTag: subnet.type.rawValue])
-            .adding(Subnet.roleTags(of: subnet, in: cluster.cluster))
+            .adding(isBare ? [:] : Subnet.roleTags(of: subnet, in: cluster.cluster))
         return Subnet(
             name: name(of: subnet),
             vpc: vpc,

@@ -19,8 +19,15 @@ extension AWSProvider {
         var parameters: [String: JSONValue] = [
             "roles": .object(Dictionary(roles) { first, _ in first }),
             "hasProvider": .bool(cluster.oidcAudiences != nil),
-            "ownedTags": .object(["kubernetes.io/cluster/\(cluster.metadata.name)": "owned"]),
         ]
+        // The programs take them as one list, which a comma or a further equals sign would break.
+        let labels = cluster.spec.cloudLabels.filter { !($0.key + $0.value).contains { ",=".contains($0) } }
+        let tags = (cluster.hasKopsDefaults ? labels : [:]).merging(["KubernetesCluster": cluster.metadata.name]) { $1 }
+        parameters["tags"] = .object(tags.mapValues(JSONValue.string))
+        let owned = ["kubernetes.io/cluster/\(cluster.metadata.name)": "owned"].merging(
+            cluster.hasKopsDefaults ? tags : [:]
+        ) { own, _ in own }
+        parameters["ownedTags"] = .object(owned.mapValues(JSONValue.string))
         if let zone = cluster.spec.dnsZone {
             parameters[AWSNames.isHostedZoneID(zone) ? "zoneID" : "zoneName"] = .string(zone)
         }
@@ -87,7 +94,7 @@ extension ClusterSpec {
             let vpc = networkCIDR, nonMasqueradeCIDR?.overlaps(vpc) == true, let usual = IPv4CIDR("100.64.0.0/10")
         else { return }
         nonMasqueradeCIDR = usual
-        podCIDR = declared.podCIDR ?? usual.subnet(addingBits: 1, number: 1)
+        podCIDR = declared.podCIDR.flatMap { $0.overlaps(vpc) ? nil : $0 } ?? usual.subnet(addingBits: 1, number: 1)
         serviceClusterIPRange = declared.serviceClusterIPRange ?? usual.subnet(addingBits: 3, number: 0)
         let address = declared.kubeDNS?.serverIP ?? serviceClusterIPRange?.address(at: 10)
         kubeDNS?.serverIP = address
@@ -96,7 +103,21 @@ extension ClusterSpec {
 
 extension ClusterCheck {
     /// What the cloud's controller is told, but may not act on.
-    func controllerWarnings() -> [SpecProblem] {
+    func controllerWarnings() -> [SpecProblem] { labelWarnings() + configWarnings() }
+
+    private func labelWarnings() -> [SpecProblem] {
+        full.cloudLabels.sorted(by: <).filter {
+            cluster.hasKopsDefaults && ($0.key + $0.value).contains { ",=".contains($0) }
+        }.map {
+            SpecProblem(
+                SpecPath("spec", "cloudLabels").key($0.key),
+                "does not reach the volumes and load balancers that add-ons make",
+                remedy: "write it without a comma or an equals sign"
+            )
+        }
+    }
+
+    private func configWarnings() -> [SpecProblem] {
         guard let config = full.cloudSettings.part("cloudConfig") else { return [] }
         let minor = full.kubernetesVersion.minor
         let absence = "has no effect before Kubernetes 1.24, for which the catalogue has no controller"

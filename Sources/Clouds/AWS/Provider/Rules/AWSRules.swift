@@ -68,6 +68,13 @@ extension AWSProvider {
         spec.rootVolumeSize = spec.rootVolumeSize ?? (role.isBastion ? 32 : role.role == .controlPlane ? 64 : 128)
     }
 
+    package func kopsLabels(of spec: InstanceGroupSpec) -> [String: String] {
+        let mix = spec.cloudSettings.part("mixedInstancesPolicy")
+        let isAllSpot =
+            spec.hasSpotInstances && ["onDemandBase", "onDemandAboveBase"].allSatisfy { mix?.number($0) ?? 0 == 0 }
+        return isAllSpot ? ["node-role.kubernetes.io/spot-worker": "true"] : [:]
+    }
+
     package func architecture(of spec: InstanceGroupSpec) -> Architecture? {
         Architecture(ofInstanceType: spec.machineType ?? spec.mixedInstanceTypes.first ?? "")
     }
@@ -149,7 +156,7 @@ extension AWSProvider {
         guard let handler = cluster.spec.terminationHandler else { return settings }
         settings.cordonsOnAdvice =
             handler.flag("enableRebalanceMonitoring") == true && handler.flag("enableRebalanceDraining") != true
-        settings.leavesLoadBalancers = handler.flag("excludeFromLoadBalancers") == true
+        settings.leavesLoadBalancers = handler.flag("excludeFromLoadBalancers") ?? cluster.hasKopsDefaults
         settings.podGracePeriod = handler.number("podTerminationGracePeriod").flatMap { $0 < 0 ? nil : $0 }
         return settings
     }

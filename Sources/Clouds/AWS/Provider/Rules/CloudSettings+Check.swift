@@ -11,11 +11,6 @@ extension ClusterCheck {
             let remedy = "use another key pair, or declare the key as an SSHCredential"
             problems.append(SpecProblem(path.key("sshKeyName"), "names one of the cluster's own", remedy: remedy))
         }
-        // An empty one counts too, since it turns draining on in kops.
-        if let handler = settings.part("nodeTerminationHandler"), handler.flag("enabled") == nil {
-            let (field, remedy) = (path.key("nodeTerminationHandler"), "set that, or enabled: false")
-            problems.append(SpecProblem(field, "has no effect without enabled: true", remedy: remedy))
-        }
         for field in ["additionalPolicies", "externalPolicies"]
         where InstanceRole.controlPlane.policyKeys.allSatisfy({ settings.part(field)?.values[$0] != nil }) {
             problems.append(SpecProblem(path.key(field), "has both master and control-plane", remedy: "join the two"))

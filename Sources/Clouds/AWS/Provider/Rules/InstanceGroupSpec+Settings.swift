@@ -36,8 +36,8 @@ extension InstanceRole {
 extension ClusterSpec {
     var leavesTerminationHandlerOpen: Bool { cloudSettings.part("nodeTerminationHandler") == nil }
 
-    /// The fields of `nodeTerminationHandler`; `nil` unless it is enabled.
+    /// The fields of `nodeTerminationHandler`; `nil` if it is absent or turned off.
     var terminationHandler: CloudSettings? {
-        cloudSettings.part("nodeTerminationHandler").flatMap { $0.flag("enabled") == true ? $0 : nil }
+        cloudSettings.part("nodeTerminationHandler").flatMap { $0.flag("enabled") == false ? nil : $0 }
     }
 }

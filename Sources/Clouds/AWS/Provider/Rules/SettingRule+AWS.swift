@@ -24,7 +24,7 @@ extension SettingRule {
             "enableRebalanceMonitoring": .any, "excludeFromLoadBalancers": .any,
             "podTerminationGracePeriod": .number(-1...3600),
             "managedASGTag": .form("the key of a tag", example: "aws-node-termination-handler/managed") { key in
-                TagRules.problem(key, "") == nil
+                TagRules.problem(key, "") == nil || key.hasPrefix("kubernetes.io/cluster/") && TagRules.fits(key, "")
             },
         ]),
         "serviceAccountIssuerDiscovery": discovery, "target": target,

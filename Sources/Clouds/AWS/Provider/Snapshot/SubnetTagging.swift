@@ -59,6 +59,7 @@ struct SubnetTagging {
         let listed = try await account.client.list("subnetSet", .ec2, "DescribeSubnets", .ec2Filters(["vpc-id": [vpc]]))
         let adds = cluster.tagsExistingSubnets && found.cloud.target.feature == nil
         var left: [String: [String]] = [:]
+        var claimed: [String] = []
         for id in Set(spec.subnets.compactMap(\.id)).sorted() {
             guard let tags = listed.first(where: { $0["subnetId"] == id })?.tags else { continue }
             var wanted = [account.names.ownershipTag: "shared"]
@@ -71,6 +72,7 @@ struct SubnetTagging {
             let edit = Edit(subnet: id, added: missing.merging([mark: list(adding: missing, to: tags)]) { $1 })
             if adds, try await isAllowed(edit) {
                 edits.append(edit)
+                if !tags.keys.contains(where: { $0.hasPrefix(Self.ownershipPrefix) }) { claimed.append(id) }
             } else {
                 left[Self.arguments(missing), default: []].append(id)
             }
@@ -78,6 +80,12 @@ struct SubnetTagging {
         warnings = left.sorted { $0.key < $1.key }.map { tags, ids in
             Self.warning(adds ? "the caller may not tag them" : "existing subnets are not tagged", ids, tags)
         }
+        guard !claimed.isEmpty else { return }
+        warnings.append(
+            "spec.subnets: this is the first cluster to tag \(claimed.joined(separator: ", ")), so other clusters there"
+                + " get no more load balancers in them; give those their own tag \(Self.ownershipPrefix)NAME=shared,"
+                + " or set spec.DisableSubnetTags"
+        )
     }
 
     /// Makes an edit, and returns why it was refused, if it was.

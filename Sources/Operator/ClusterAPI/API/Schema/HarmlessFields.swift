@@ -30,8 +30,22 @@ package enum HarmlessFields {
         if spec["DisableSubnetTags"] == .bool(true), let cloud = spec["cloudProvider"]?.string, cloud != "aws" {
             warnings.append(warning(at: SpecPath("spec", "DisableSubnetTags"), "existing subnets are not tagged here"))
         }
-        warnings += exposureWarnings(in: spec)
+        warnings += exposureWarnings(in: spec) + ciliumStoreWarnings(in: spec)
         return (warnings.reduce(spec) { $0.removing(SpecPath(Array($1.path.parts.dropFirst()))) }, warnings)
+    }
+
+    /// What gives Cilium an etcd of its own; the etcd cluster comes last, since its removal moves the others.
+    private static func ciliumStoreWarnings(in spec: JSONValue) -> [SpecProblem] {
+        let cilium = SpecPath("spec", "networking", "cilium")
+        var paths: [SpecPath] = []
+        if spec.member(at: "networking.cilium.etcdManaged") == true { paths.append(cilium.key("etcdManaged")) }
+        if spec.member(at: "networking.cilium.identityAllocationMode") == "kvstore" {
+            paths.append(cilium.key("identityAllocationMode"))
+        }
+        if let place = spec["etcdClusters"]?.array?.firstIndex(where: { $0["name"] == "cilium" }) {
+            paths.append(SpecPath("spec", "etcdClusters").index(place))
+        }
+        return paths.map { warning(at: $0, "Cilium keeps its state in the API here") }
     }
 
     /// `topology.masters` and `topology.nodes`, unless the cluster has such a subnet.

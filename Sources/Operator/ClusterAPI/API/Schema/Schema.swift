@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 import Core
 
-/// The fields of kops' v1alpha2 API and their types, as kops 1.5 to 1.36 accept them.
+/// The fields of kops' v1alpha2 API and their types, as kops 1.5 to 1.37 accept them.
 ///
 /// The schema is independent of clouds: any valid document can be stored and shown, and ``ClusterCheck`` reports the
 /// fields that are not supported.

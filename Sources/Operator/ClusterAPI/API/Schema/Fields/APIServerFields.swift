@@ -40,7 +40,7 @@ enum APIServerFields {
             authorizationWebhookConfigFile text --authorization-webhook-config-file file rule=path = none # Names the kubeconfig of a webhook that authorises requests.
             basicAuthFile text until=19 remedy: use tokenAuthFile, or the fields for OIDC
             bindAddress text --bind-address ours=0.0.0.0 rule=host
-            clientCAFile text --client-ca-file ours=/etc/kubernetes/pki/kube-apiserver/client-ca.crt remedy: use the fields for OIDC, or a webhook, for other identities
+            clientCAFile text noop=/srv/kubernetes/ca.crt --client-ca-file ours=/etc/kubernetes/pki/kube-apiserver/client-ca.crt remedy: use the fields for OIDC, or a webhook, for other identities
             cloudProvider text shown idle: the cloud's controller is an add-on
             compactionInterval duration --etcd-compaction-interval # Sets how often old revisions are dropped from etcd.
             corsAllowedOrigins texts --cors-allowed-origins # Lists patterns of the origins from which browsers may call the API.
@@ -49,15 +49,15 @@ enum APIServerFields {
             defaultUnreachableTolerationSeconds int --default-unreachable-toleration-seconds # Sets how long pods stay on a node that cannot be reached.
             deleteCollectionWorkers int --delete-collection-workers # Sets how many objects of a collection are deleted at once.
             disableAdmissionPlugins texts --disable-admission-plugins rule=plugin shown = none # Turns these admission plugins off.
-            disableBasicAuth bool ours=true remedy: remove it, Kubernetes has no basic authentication
+            disableBasicAuth bool noop=false ours=true remedy: remove it, Kubernetes has no basic authentication
             enableAdmissionPlugins texts --enable-admission-plugins rule=plugin shown = NodeRestriction and EventRateLimit, besides those of Kubernetes # Enables these admission plugins in addition to the default ones.
             enableAggregatorRouting bool --enable-aggregator-routing # Calls extensions of the API at their pods' addresses, instead of their Service's.
             enableBootstrapTokenAuth bool --enable-bootstrap-token-auth # Accepts the bootstrap tokens in kube-system.
             encryptionProviderConfig text --encryption-provider-config ours=/etc/kubernetes/pki/kube-apiserver/encryption.yaml remedy: set spec.encryptionConfig
             env anys elsewhere = none # Sets environment variables of the API server, each with a name and a value.
-            etcdCaFile text --etcd-cafile ours=/etc/kubernetes/pki/kube-apiserver/etcd-ca.crt
-            etcdCertFile text --etcd-certfile ours=/etc/kubernetes/pki/kube-apiserver/etcd-client.crt
-            etcdKeyFile text --etcd-keyfile ours=/etc/kubernetes/pki/kube-apiserver/etcd-client.key
+            etcdCaFile text noop=/srv/kubernetes/kube-apiserver/etcd-ca.crt --etcd-cafile ours=/etc/kubernetes/pki/kube-apiserver/etcd-ca.crt
+            etcdCertFile text noop=/srv/kubernetes/kube-apiserver/etcd-client.crt --etcd-certfile ours=/etc/kubernetes/pki/kube-apiserver/etcd-client.crt
+            etcdKeyFile text noop=/srv/kubernetes/kube-apiserver/etcd-client.key --etcd-keyfile ours=/etc/kubernetes/pki/kube-apiserver/etcd-client.key
             etcdQuorumRead bool ours=true remedy: remove it, it is always on
             etcdServers texts --etcd-servers ours=https://127.0.0.1:2379 remedy: use spec.etcdClusters
             etcdServersOverrides texts --etcd-servers-overrides ours=/events#https://127.0.0.1:2382 remedy: use spec.etcdClusters
@@ -69,8 +69,8 @@ enum APIServerFields {
             insecureBindAddress text idle: there is no insecure port
             insecurePort int --insecure-port ours=0 remedy: remove it, there is none
             kubeletCertificateAuthority text --kubelet-certificate-authority ours=/etc/kubernetes/pki/kube-apiserver/kubelet-ca.crt
-            kubeletClientCertificate text --kubelet-client-certificate ours=/etc/kubernetes/pki/kube-apiserver/kubelet-client.crt
-            kubeletClientKey text --kubelet-client-key ours=/etc/kubernetes/pki/kube-apiserver/kubelet-client.key
+            kubeletClientCertificate text noop=/srv/kubernetes/kube-apiserver/kubelet-api.crt --kubelet-client-certificate ours=/etc/kubernetes/pki/kube-apiserver/kubelet-client.crt
+            kubeletClientKey text noop=/srv/kubernetes/kube-apiserver/kubelet-api.key --kubelet-client-key ours=/etc/kubernetes/pki/kube-apiserver/kubelet-client.key
             kubeletPreferredAddressTypes texts --kubelet-preferred-address-types oneOf=Hostname|InternalDNS|InternalIP|ExternalDNS|ExternalIP = InternalIP, ExternalIP, Hostname # Orders the kinds of address at which kubelets are called.
             maxMutatingRequestsInflight int --max-mutating-requests-inflight # Limits the writing requests that are served at once.
             maxRequestsInflight int --max-requests-inflight # Limits the reading requests that are served at once.
@@ -83,11 +83,11 @@ enum APIServerFields {
             oidcRequiredClaim texts --oidc-required-claim repeat rule=claim = none # Lists the claims that a token has to have, each written as key=value.
             oidcUsernameClaim text --oidc-username-claim shown # Names the claim that holds a user's name.
             oidcUsernamePrefix text --oidc-username-prefix shown # Puts this before the names of users from OIDC.
-            proxyClientCertFile text --proxy-client-cert-file ours=/etc/kubernetes/pki/kube-apiserver/front-proxy-client.crt
-            proxyClientKeyFile text --proxy-client-key-file ours=/etc/kubernetes/pki/kube-apiserver/front-proxy-client.key
+            proxyClientCertFile text noop=/srv/kubernetes/kube-apiserver/apiserver-aggregator.crt --proxy-client-cert-file ours=/etc/kubernetes/pki/kube-apiserver/front-proxy-client.crt
+            proxyClientKeyFile text noop=/srv/kubernetes/kube-apiserver/apiserver-aggregator.key --proxy-client-key-file ours=/etc/kubernetes/pki/kube-apiserver/front-proxy-client.key
             requestTimeout duration --request-timeout # Sets how long an ordinary request may take.
             requestheaderAllowedNames texts --requestheader-allowed-names beside=front-proxy-client = front-proxy-client # Adds names of certificates that may state a user in headers.
-            requestheaderClientCAFile text --requestheader-client-ca-file ours=/etc/kubernetes/pki/kube-apiserver/front-proxy-ca.crt
+            requestheaderClientCAFile text noop=/srv/kubernetes/kube-apiserver/apiserver-aggregator-ca.crt --requestheader-client-ca-file ours=/etc/kubernetes/pki/kube-apiserver/front-proxy-ca.crt
             requestheaderExtraHeaderPrefixes texts --requestheader-extra-headers-prefix beside=X-Remote-Extra- = X-Remote-Extra- # Adds prefixes of the headers in which a proxy states more about a user.
             requestheaderGroupHeaders texts --requestheader-group-headers beside=X-Remote-Group = X-Remote-Group # Adds headers in which a proxy states a user's groups.
             requestheaderUsernameHeaders texts --requestheader-username-headers beside=X-Remote-User = X-Remote-User # Adds headers in which a proxy states a user's name.
@@ -96,17 +96,18 @@ enum APIServerFields {
             serviceAccountIssuer text elsewhere rule=issuer = the URL of discoveryStore, or else that of the Service kubernetes # Sets the issuer of service account tokens; those in use stay valid.
             serviceAccountJWKSURI text --service-account-jwks-uri rule=issuer # Sets the URL that the API gives for the keys of its tokens.
             serviceAccountKeyFile texts --service-account-key-file file repeat beside=/etc/kubernetes/pki/kube-apiserver/service-account.pub rule=path = the cluster's own keys # Adds files with public keys whose tokens are accepted.
-            serviceAccountSigningKeyFile text --service-account-signing-key-file ours=/etc/kubernetes/pki/kube-apiserver/service-account.key
+            serviceAccountSigningKeyFile text noop=/srv/kubernetes/kube-apiserver/service-account.key --service-account-signing-key-file ours=/etc/kubernetes/pki/kube-apiserver/service-account.key
             serviceClusterIPRange text --service-cluster-ip-range ours=$services shown remedy: set spec.serviceClusterIPRange
             - text --service-node-port-range ours= remedy: use serviceNodePortRange, which the firewalls follow
             serviceNodePortRange text --service-node-port-range rule=portRange shown = `30000-32767` # Sets the range of node ports, which the firewalls follow.
             storageBackend text --storage-backend ours=etcd3 remedy: remove it, it is always etcd3
             storageInitializationTimeout duration --storage-initialization-timeout from=31 # Sets how long a starting API server waits for its storage before it reports ready.
+            strictTransportSecurityDirectives texts --strict-transport-security-directives from=21 shown # Lists the directives of the header for HSTS, such as max-age=31536000.
             targetRamMb int --target-ram-mb until=23 # Sizes the API server's caches for so many megabytes.
-            tlsCertFile text --tls-cert-file ours=/etc/kubernetes/pki/kube-apiserver/server.crt remedy: set spec.additionalSans, or tls-sni-cert-key in extraArgs
+            tlsCertFile text noop=/srv/kubernetes/kube-apiserver/server.crt --tls-cert-file ours=/etc/kubernetes/pki/kube-apiserver/server.crt remedy: set spec.additionalSans, or tls-sni-cert-key in extraArgs
             tlsCipherSuites texts --tls-cipher-suites rule=cipherSuite shown = those with ECDHE, and AES-GCM or ChaCha20 # Lists the cipher suites that the API server accepts for TLS 1.2.
             tlsMinVersion text --tls-min-version oneOf=VersionTLS10|VersionTLS11|VersionTLS12|VersionTLS13 orEmpty shown # Sets the oldest version of TLS that the API server accepts.
-            tlsPrivateKeyFile text --tls-private-key-file ours=/etc/kubernetes/pki/kube-apiserver/server.key
+            tlsPrivateKeyFile text noop=/srv/kubernetes/kube-apiserver/server.key --tls-private-key-file ours=/etc/kubernetes/pki/kube-apiserver/server.key
             tokenAuthFile text --token-auth-file file rule=path = none # Names a file of fixed tokens and their users.
             watchCache bool --watch-cache # Serves watches and lists from memory.
             watchCacheSizes texts --watch-cache-sizes rule=cacheSize # Sets that cache for single resources, where a size of 0 turns it off.

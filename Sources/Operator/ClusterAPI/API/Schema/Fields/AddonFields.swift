@@ -76,6 +76,7 @@ enum AddonFields {
             useServiceAccountCredentials bool harmless: \(controller)
         awsLoadBalancerController
             cpuLimit quantity = the add-on's own # Limits the controller's CPU time.
+            defaultLoadBalancerScheme text = `internal` # Says whether a load balancer that names no scheme is internal or internet-facing.
             enableShield bool = `false` # Lets the controller protect load balancers with Shield.
             enableWAF bool = `false` # Lets the controller attach the rules of WAF Classic to load balancers.
             enableWAFv2 bool = `false` # Lets the controller attach the rules of WAFv2 to load balancers.
@@ -83,6 +84,8 @@ enum AddonFields {
             version text shown = the catalogue's # Sets the tag of the controller's image.
         certManager
             defaultIssuer text # Names the ClusterIssuer for Ingresses that name none.
+            cainjectorFeatureGates map shown # Turns features of cert-manager's injector on or off.
+            webhookFeatureGates map shown # Turns features of cert-manager's webhook on or off.
             featureGates map shown # Turns features of cert-manager on or off.
             hostedZoneIDs texts # Lets cert-manager answer DNS challenges in these zones of Route 53.
             managed bool = `true` # With false, leaves cert-manager's objects in the cluster to you.

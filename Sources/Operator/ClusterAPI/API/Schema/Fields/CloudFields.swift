@@ -69,6 +69,9 @@ enum CloudFields {
             openstack object # Holds the settings of the cloud's networks, load balancers and volumes.
             spotinstOrientation text harmless: no group is handed to Spot
             spotinstProduct text harmless: no group is handed to Spot
+            awsBinariesLocation text harmless: nodeup gets the registry's credentials itself
+            gceBinariesLocation text harmless: nodeup gets the registry's credentials itself
+            useIPBasedNodeNames bool noop=false
             vSphereCoreDNSServer text unread
             vSphereDatacenter text shown = required # Names the datacenter of the machines, which cannot be changed later.
             vSphereDatastore text shown = required # Names the datastore of the disks, which cannot be changed later.

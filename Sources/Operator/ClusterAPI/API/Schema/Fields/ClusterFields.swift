@@ -31,7 +31,7 @@ enum ClusterFields {
             containerd object # Configures containerd on every machine.
             containerRuntime text shown = containerd, or docker before Kubernetes 1.\(KubernetesVersion.firstMinorWithoutDocker) # Chooses the program that runs containers.
             deletionProtection bool = `false` # Makes delete cluster refuse to delete the cluster.
-            DisableSubnetTags bool for=cloud noop=false = `false` # Keeps a cluster that was created as kops from tagging the existing subnets that it uses.
+            DisableSubnetTags bool for=cloud noop=false = `false` # Keeps a cluster that was created as kops from tagging the subnets that it uses.
             dnsControllerGossipConfig object harmless: gossip needs no settings here
             dnsZone text shown # Names the existing DNS zone in which the cluster's names are published.
             docker object noop={}

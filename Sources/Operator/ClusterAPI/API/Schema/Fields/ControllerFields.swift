@@ -57,8 +57,8 @@ enum ControllerFields {
             nodeMonitorGracePeriod duration --node-monitor-grace-period # Sets how long a node may be silent before it counts as unreachable.
             nodeMonitorPeriod duration --node-monitor-period # Sets how often the nodes' signs of life are checked.
             podEvictionTimeout duration --pod-eviction-timeout until=26 remedy: use kubeAPIServer.defaultNotReadyTolerationSeconds # Sets how long pods stay on a failed node where taints do not evict them.
-            rootCAFile text --root-ca-file ours=/etc/kubernetes/pki/kube-controller-manager/root-ca.crt
-            serviceAccountPrivateKeyFile text --service-account-private-key-file ours=/etc/kubernetes/pki/kube-controller-manager/service-account.key
+            rootCAFile text noop=/srv/kubernetes/ca.crt --root-ca-file ours=/etc/kubernetes/pki/kube-controller-manager/root-ca.crt
+            serviceAccountPrivateKeyFile text noop=/srv/kubernetes/kube-controller-manager/service-account.key --service-account-private-key-file ours=/etc/kubernetes/pki/kube-controller-manager/service-account.key
             terminatedPodGCThreshold int --terminated-pod-gc-threshold range=-1... = `1000` # Sets how many finished pods are kept.
             tlsCipherSuites texts --tls-cipher-suites rule=cipherSuite shown # Lists the cipher suites that its port accepts for TLS 1.2.
             tlsMinVersion text --tls-min-version oneOf=VersionTLS10|VersionTLS11|VersionTLS12|VersionTLS13 orEmpty shown # Sets the oldest version of TLS that its port accepts.

@@ -15,7 +15,7 @@ enum KubeletFields {
             bootstrapKubeconfig text --bootstrap-kubeconfig ours=/var/lib/kubelet/bootstrap-kubeconfig
             cgroupDriver text --cgroup-driver config=cgroupDriver ours=systemd shown remedy: remove it, it is detected
             cgroupRoot text --cgroup-root alsoConfig rule=path orEmpty # Sets the cgroup below which pods run.
-            clientCaFile text --client-ca-file config=authentication.x509.clientCAFile ours=/etc/kubernetes/pki/ca.crt
+            clientCaFile text noop=/srv/kubernetes/ca.crt --client-ca-file config=authentication.x509.clientCAFile ours=/etc/kubernetes/pki/ca.crt
             cloudProvider text shown idle: nodeup gives each node its cloud's ID and labels
             clusterDNS text --cluster-dns alsoConfig rule=addresses = the address of the cluster's DNS server # Sets the name server that pods get.
             clusterDomain text --cluster-domain config=clusterDomain ours=$domain remedy: set spec.clusterDNSDomain

@@ -24,6 +24,7 @@ enum NetworkFields {
             env list # Sets environment variables of the plugin's agent.
             imageName text = the catalogue's # Replaces the image of the plugin's agent.
             initImageName text = the catalogue's # Replaces the image that prepares each node.
+            enableNetworkPolicy bool noop=false = `false` # Lets the plugin's agent enforce NetworkPolicies, which needs Amazon's controller for them.
             networkPolicyAgentImage text = the catalogue's # Replaces the image of the agent for NetworkPolicies.
         calico = Calico's own
             allowIPForwarding bool = `false` # Lets pods forward packets.
