@@ -71,7 +71,7 @@ struct ReconcileClusterCommand: ContextCommand {
             console.line($0)
         }
         if outcome == .completed, !cloudonly {
-            try await context.renewPods(of: reconciliation.changes.request.cluster, in: repository)
+            try await context.renewPods(of: reconciliation.changes.request.cluster, in: repository, isConfirmed: true)
         }
         console.line(
             outcome == .completed

@@ -101,18 +101,19 @@ struct RollingUpdateClusterCommand: ContextCommand {
             guard !plan.isEmpty else { throw CommandFailure(reason, remedy: "try again, or do without: --cloudonly") }
             console.note("warning: \(reason)")
         }
-        let isWhole = yes && !cloudonly && selection.groups.isEmpty && selection.roles.isEmpty
+        func renewPods() async throws -> Bool {
+            guard !cloudonly, selection.groups.isEmpty, selection.roles.isEmpty else { return false }
+            return try await context.renewPods(of: update.cluster, in: target.repository(in: context), isConfirmed: yes)
+        }
         guard !plan.isEmpty else {
-            if isWhole { try await context.renewPods(of: update.cluster, in: target.repository(in: context)) }
-            return console.line("No rolling-update required.")
+            guard try await renewPods() else { return console.line("No rolling-update required.") }
+            return console.line(yes ? "No pod has an old key." : "Must specify --yes to rolling-update.")
         }
         console.line(plan.text)
         console.line()
         guard yes else { return console.line("Must specify --yes to rolling-update.") }
         let outcome = try await update.run(plan, observer: observer)
-        if isWhole, outcome == .completed {
-            try await context.renewPods(of: update.cluster, in: target.repository(in: context))
-        }
+        if outcome == .completed { _ = try await renewPods() }
         console.line(try outcome.text(for: name, options: options()))
     }
 
@@ -127,9 +128,18 @@ struct RollingUpdateClusterCommand: ContextCommand {
 }
 
 extension CommandContext {
-    /// Called as kops, a rolling update leaves no pod with a key that is being rotated.
-    func renewPods(of cluster: ResolvedCluster, in repository: ClusterRepository) async throws {
-        guard dialect == .kops else { return }
-        try await PodRenewal(of: cluster, in: repository, world).run { console.line($0) }
+    /// Called as kops, a rolling update leaves no pod with a key that is being rotated; returns whether there was one.
+    @discardableResult
+    func renewPods(
+        of cluster: ResolvedCluster,
+        in repository: ClusterRepository,
+        isConfirmed: Bool
+    ) async throws -> Bool {
+        let renewal = PodRenewal(of: cluster, in: repository, world)
+        let pods = dialect == .kops ? try await renewal.pods() : []
+        guard !pods.isEmpty else { return false }
+        console.line("Will restart the pods that have an old key, which are \(pods.count).")
+        if isConfirmed { try await renewal.restart(pods) { console.line($0) } }
+        return true
     }
 }

@@ -14,9 +14,21 @@ struct ReleaseChoice {
         let suiting = entry.releases.filter {
             VersionRange($0["kubernetes"]?.string ?? "")?.contains(subject.kubernetes.release) == true
         }
-        guard var best = suiting.first else { return }
-        let former = suiting.first { $0["former"] == true }
         let published = subject.published[entry.name].flatMap { KubernetesVersion(reported: $0) }
+        let notices = entry.notices(in: subject.cluster.spec.override(of: entry.name))
+        func needsPreparing(_ release: JSONValue) -> Bool {
+            guard let notice = release["prepareIf"]?.string, let published, let own = Self.version(of: release) else {
+                return false
+            }
+            return notices[notice] == true && published < own
+        }
+        guard let first = suiting.first, var best = suiting.first(where: { !needsPreparing($0) }) else { return }
+        if first != best {
+            advice =
+                "\(entry.name) \(Self.text(of: first)) needs \(first["preparation"]?.string ?? "") with your values; then set"
+                + " \(entry.versionField(in: subject.cluster.spec)) to it"
+        }
+        let former = suiting.first { $0["former"] == true }
         let running = published ?? (subject.isFromKops ? former.flatMap(Self.version) : nil)
         if entry.needsConsecutiveMinors, let running, let own = entry.newest(ofMinor: running.minor, like: running) {
             if let tested = own["tested"]?.wholeNumber, tested < subject.kubernetes.minor,

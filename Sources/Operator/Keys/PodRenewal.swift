@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package import ClusterAPI
 package import ClusterState
-import Core
+package import Core
 import Eviction
 import Foundation
 import KubeAPI
@@ -16,55 +16,61 @@ package struct PodRenewal {
     private let repository: ClusterRepository
     private let world: any World
 
-    /// How long a workload's other pods get to become ready before the next one goes anyway, as far as its budget allows.
+    /// How long the controller manager gets to hand out a certificate.
     private static let patience = Duration.seconds(120)
-    /// How long nothing may happen.
+    /// How long no pod may leave, as in a drain.
     private static let limit = Duration.seconds(900)
 
     package init(of cluster: ResolvedCluster, in repository: ClusterRepository, _ world: any World) {
         (self.cluster, self.repository, self.world) = (cluster, repository, world)
     }
 
-    /// Evicts them, one of each workload at a time, and tells of each; a pod without a controller stays.
-    package func run(telling tell: (String) -> Void) async throws {
+    /// The pods with an old key and a controller; the API is asked only while a rotation is published.
+    package func pods() async throws -> [JSONValue] {
         let published = try await CurrentConfiguration(of: cluster.name, in: repository)?.nodes.values.first {
             $0.role == .controlPlane
         }
         let trusted = (published?.trustedPairs ?? [:]).filter { $0.value.count > 1 }
-        guard trusted[KeysetName.kubernetes] ?? trusted[KeysetName.serviceAccount] != nil else { return }
+        guard trusted[KeysetName.kubernetes] ?? trusted[KeysetName.serviceAccount] != nil else { return [] }
         let api = try await world.kubeAPI(of: cluster, in: repository)
         let stale = try await distrusting(trusted[KeysetName.kubernetes] ?? [], api) + withOldTokens(api)
-        let pods = stale.filter { !DrainedPod(object: $0).hasNoController }
+        return stale.filter { !DrainedPod(object: $0).hasNoController }
+    }
+
+    /// Evicts some pods and tells of each; a ready one goes only while all other pods of its workload are ready.
+    package func restart(_ pods: [JSONValue], telling tell: (String) -> Void) async throws {
+        let api = try await world.kubeAPI(of: cluster, in: repository)
         let eviction = PodEviction(get: { try await api.get($0) }, create: { try await api.create($0, in: $1) })
-        let (uids, owners) = (Set(pods.map(Self.uid)), Set(pods.map(Self.owner)))
+        let uids = Set(pods.map(Self.uid))
         let wait = Wait(on: world.clock)
-        var moved: [String: Duration] = [:]
-        while !uids.isEmpty {
+        var (weakened, lastEviction) = (Set<String>(), Duration.zero)
+        while true {
             var reasons: [String] = []
-            let workloads = Dictionary(
-                grouping: try await api.items(at: "/api/v1/pods").filter(\.isLivePodOrLeaving),
-                by: Self.owner
-            )
-            for (owner, all) in workloads.sorted(by: { $0.key < $1.key }) where owners.contains(owner) {
+            let present = try await api.items(at: "/api/v1/pods").filter(\.isLivePodOrLeaving)
+            for (owner, all) in Dictionary(grouping: present, by: Self.owner).sorted(by: { $0.key < $1.key }) {
                 let left = all.filter { uids.contains(Self.uid(of: $0)) && !$0.isLeaving }
-                let busy = all.first { $0.isLeaving || !$0.isReady && !uids.contains(Self.uid(of: $0)) }
-                if let busy, wait.elapsed() - moved[owner, default: .zero] < Self.patience {
-                    reasons.append("the pod \(Self.name(of: busy)) is not ready")
-                } else if let next = left.first(where: { !$0.isReady }) ?? left.first {
-                    let refusal = try await eviction.evict(pod: next)
-                    reasons.append(
-                        "the pod \(Self.name(of: next)) " + (refusal.map { "cannot be evicted: \($0)" } ?? "is ending")
-                    )
-                    guard refusal == nil else { continue }
-                    moved[owner] = wait.elapsed()
-                    tell("Restarting the pod \(Self.name(of: next)), which has an old key.")
+                let busy = all.first { $0.isLeaving || !$0.isReady }
+                guard let next = left.first(where: { !$0.isReady }) ?? (busy == nil ? left.first : .none) else {
+                    if let busy, !left.isEmpty || weakened.contains(owner) {
+                        reasons.append("the pod \(Self.name(of: busy)) is not ready")
+                    }
+                    continue
                 }
+                let refusal = try await eviction.evict(pod: next)
+                reasons.append(
+                    "the pod \(Self.name(of: next)) " + (refusal.map { "cannot be evicted: \($0)" } ?? "is ending")
+                )
+                guard refusal == nil else { continue }
+                if next.isReady { weakened.insert(owner) }
+                lastEviction = wait.elapsed()
+                tell("Restarting the pod \(Self.name(of: next)), which has an old key.")
             }
             guard let reason = reasons.first else { return }
-            guard wait.elapsed() - (moved.values.max() ?? .zero) < Self.limit else {
+            guard wait.elapsed() - lastEviction < Self.limit else {
                 throw CommandFailure(
                     reason,
-                    remedy: "let it leave, for example by relaxing its PodDisruptionBudget, and run this again"
+                    remedy:
+                        "the other pods of its workload keep running; mend it or relax its budget, and run this again"
                 )
             }
             try await wait.pause(for: .seconds(2), because: reason)

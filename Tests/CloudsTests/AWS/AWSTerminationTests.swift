@@ -8,6 +8,8 @@ import TestSupport
 import Testing
 
 @testable import AWSMachine
+@testable import AWSProvider
+@testable import ClusterState
 @testable import CommandTesting
 @testable import Protokube
 
@@ -144,10 +146,12 @@ struct AWSTerminationTests {
     @Test("fields without an effect are refused by name") func refusals() async throws {
         let bench = AWSBench(endpoint: "http://127.0.0.1:1")
         try await bench.succeed(Self.create)
-        let idle = await bench.run("\(Self.field).enableRebalanceDraining=true").exited(1).notes
-        #expect(idle.contains("spec.nodeTerminationHandler: has no effect without enabled: true"))
-        let empty = await bench.run("\(Self.field)={}").exited(1).notes
-        #expect(empty.contains("has no effect without enabled: true; set that, or enabled: false"))
+        // As in kops, the section alone turns it on.
+        for setting in [".enableRebalanceDraining=true", "={}"] {
+            try await bench.succeed(Self.field + setting)
+            let cluster = try await ClusterRepository(store: bench.store).existing("demo.example.com")
+            #expect(cluster.spec.terminationHandler != nil)
+        }
         try await bench.succeed("\(Self.field).enabled=false")
         try await bench.succeed("\(Self.field).enabled=true")
         await bench.run("\(Self.field).podTerminationGracePeriod=-2").expectRefusal(

@@ -32,7 +32,7 @@ struct AddonExamples {
         "etcdClusters.[].manager.env.[].name", "etcdClusters.[].manager.env.[].value",
         "etcdClusters.[].manager.logLevel", "externalDns.disable", "externalDns.provider",
         "networking.calico.majorVersion",
-        "networking.cilium.enableRemoteNodeIdentity", "networking.cilium.etcdManaged",
+        "networking.cilium.enableRemoteNodeIdentity",
         "networking.cilium.identityAllocationMode",
         "networking.flannel.backend", "nodeTerminationHandler.enableSQSTerminationDraining",
     ]

@@ -9,7 +9,7 @@ enum ComponentExamples {
     /// By field, or by flag, where the type is not enough to choose one.
     static let values: [String: JSONValue] = [
         "allowedUnsafeSysctls": ["net.core.somaxconn"], "auditLogFormat": "json", "auditLogPath": "/var/log/a",
-        "authorizationMode": "Webhook", "cpuManagerPolicy": "none",
+        "strictTransportSecurityDirectives": ["preload"], "authorizationMode": "Webhook", "cpuManagerPolicy": "none",
         "additionalServiceAccountIssuers": ["https://a.example.com"], "auditWebhookBatchThrottleQps": "2.5",
         "auditWebhookMode": "blocking", "disableAdmissionPlugins": ["AlwaysPullImages"],
         "enableAdmissionPlugins": ["PodNodeSelector"], "enforceNodeAllocatable": "pods",

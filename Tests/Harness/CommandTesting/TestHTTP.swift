@@ -48,6 +48,12 @@ struct RepositoryHTTP: HTTPClient {
         requests.add(request.url)
         if let response = try intercept(request) { return response }
         if let text = elsewhere[request.url] { return HTTPResponse(status: 200, body: Array(text.utf8)) }
+        // It has no files in the layout of kops' mirrors.
+        if request.url.hasPrefix("\(Self.url)/release/")
+            || request.url.hasPrefix(Self.url) && request.url.contains("/releases/download/")
+        {
+            return HTTPResponse(status: 404)
+        }
         guard request.url.hasPrefix(Self.url), !lacking.contains(where: { request.url.contains($0) }),
             request.url.hasSuffix(".sha256")
         else {

@@ -13,7 +13,9 @@ import Testing
 
 /// What a file and a command mean when the program is called kops.
 @Suite(.tier(.integration)) struct KopsMeaningTests {
-    private static let (name, update) = ("demo.example.com", "update cluster demo.example.com")
+    private static let (name, update) = (
+        "demo.example.com", "update cluster demo.example.com --create-kube-config=false"
+    )
 
     /// A cluster from a file that leaves the releases open, with further fields as the inside of a map in YAML.
     private static func declared(
@@ -83,7 +85,7 @@ import Testing
         await bench.refuse("get ig --name a.example.com", saying: "cluster not found")
         await bench.refuse("get ig large --name \(Self.name)", saying: #"instancegroup not found "large""#)
         bench.files["s"] = "text"
-        try await bench.succeed("create secret one -f s --name \(Self.name)")
+        try await bench.succeed(Self.update + " --yes", "create secret one -f s --name \(Self.name)")
         #expect(try await bench.output(of: "get secrets --name \(Self.name)") == "NAME\none\n")
     }
 
@@ -173,7 +175,8 @@ import Testing
             try Data(path.utf8).write(to: file)
             try Data(path.utf8.sha256.utf8).write(to: file.appendingPathExtension("sha256"))
         }
-        let (bench, _) = try await Self.declared(files: "file://\(folder.path)")
+        var (bench, _) = try await Self.declared(files: "file://\(folder.path)")
+        bench.fileRepository.intercept = { RepositoryHTTP.official($0) }
         try await bench.succeed(Self.update + " --yes --accept-new-digests")
         let assets = try await Self.published(by: bench).assets
         #expect(assets["kubelet"]?.sources == ["file://\(folder.path)/\(paths[0])"])

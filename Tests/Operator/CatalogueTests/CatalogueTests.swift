@@ -56,7 +56,7 @@ struct CatalogueTests {
         ("networking: {calico: {}}, addonOverrides: [{name: calico, enabled: false}]", "enabled: is only for"),
         (
             "addonOverrides: [{name: metrics-server, enabled: true, version: v9.9.9}]",
-            "has no release v9.9.9 of metrics-server; it has v0.8.0"
+            "has no release v9.9.9 of metrics-server; it has v0.8.1"
         ),
     ])
     func whatCannotWorkIsRefusedByName(fields: String, reason: String) {
@@ -64,7 +64,7 @@ struct CatalogueTests {
         #expect(error.map { "\($0)" }?.contains(reason) == true, "\(error.map { "\($0)" } ?? "")")
     }
 
-    @Test(arguments: [("1.34.3", "v1.34.4"), ("1.27.0", "v1.27.7"), ("1.37.0-rc.1", "v1.36.0")])
+    @Test(arguments: [("1.34.3", "v1.34.6"), ("1.27.0", "v1.27.8"), ("1.37.0-rc.1", "v1.37.0")])
     func theReleaseFollowsKubernetes(kubernetes: String, version: String) throws {
         let cluster = try SampleSpecs.resolved("clusterAutoscaler: {enabled: true}", in: "aws", kubernetes: kubernetes)
         #expect(Catalogue.standard.addons(of: cluster) { _ in false }.map(\.version) == [version])

@@ -73,6 +73,10 @@ struct SkippedMinorTests {
 
     @Test(arguments: [
         ("", "41.3.0", ["43.4.0", "41.3.0"]), ("", "43.4.0", ["43.4.0"]),
+        (
+            ", addonOverrides: [{name: traefik, values: {providers: {kubernetesGateway: {enabled: true}}}}]", "41.3.0",
+            ["41.7.1", "41.3.0"]
+        ),
         (", assets: {containerRegistry: r.example}", "41.3.0", ["41.3.0"]),
     ])
     func anAddonNeverFallsBelowWhatRunsAndWaitsForARegistry(fields: String, running: String, releases: [String]) throws

@@ -148,7 +148,7 @@ struct ResolvedClusterTests {
         Case(
             path: ["spec", "kubernetesVersion"],
             value: "1.19.9",
-            line: "spec.kubernetesVersion: Kubernetes 1.19.9 is not supported; choose a release from 1.20 to 1.37"
+            line: "spec.kubernetesVersion: Kubernetes 1.19.9 is not supported; choose a release from 1.20 to 1.38"
         ),
         Case(
             path: ["spec"],

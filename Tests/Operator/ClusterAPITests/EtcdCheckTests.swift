@@ -124,8 +124,8 @@ struct EtcdCheckTests {
                 + " with role ControlPlane and size 1 for each etcd member"
         ),
         Case(
-            etcd: [etcd("main"), etcd("cilium")],
-            line: "spec.etcdClusters[1].name: \"cilium\" is not an etcd cluster; use main or events"
+            etcd: [etcd("main"), etcd("other")],
+            line: "spec.etcdClusters[1].name: \"other\" is not an etcd cluster; use main or events"
         ),
         Case(etcd: [etcd("main"), etcd("main")], line: "spec.etcdClusters[1].name: \"main\" is used twice"),
         Case(etcd: [etcd("events")], line: "spec.etcdClusters: does not include main; add it, or remove etcdClusters"),

@@ -45,7 +45,7 @@ struct CurrentReleaseTests {
         )
     }
 
-    @Test(arguments: [("2.3.7", []), ("2.3.4", ["2.3.7"])])
+    @Test(arguments: [("2.3.8", []), ("2.3.7", ["2.3.8"]), ("2.3.4", ["2.3.8", "2.3.7"])])
     func aMirrorThatWasFilledForAnEarlierReleaseStillGivesItsContainerd(version: String, later: [String]) async {
         var bench = Bench()
         bench.fileRepository = RepositoryHTTP(lacking: [CurrentRelease.containerd.version] + later)

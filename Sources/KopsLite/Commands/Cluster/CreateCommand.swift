@@ -36,11 +36,11 @@ struct CreateCommand: ContextCommand {
         var declarations = try file.declarations(only: nameOption.name)
         try state.createDirectory(in: context)
         for (index, stated) in declarations.enumerated() {
-            declarations[index] = try await DefaultRange.adding(to: stated, in: repository)
+            let ranged = try await DefaultRange.adding(to: stated, in: repository)
+            declarations[index] = try await context.dialect.completing(ranged, in: repository, context.world)
         }
         try await file.check(all: declarations, in: repository, context.console)
-        for stated in declarations {
-            let declaration = try await context.dialect.completing(stated, in: repository, context.world)
+        for declaration in declarations {
             try await context.beginKeyring(for: declaration, in: repository, isShared: sharing.shareKeyring)
             let world = context.world
             let outcomes = try await repository.writingMany {

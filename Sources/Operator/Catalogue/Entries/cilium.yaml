@@ -71,7 +71,6 @@ settings:
   enableRemoteNodeIdentity:
   enableServiceTopology:
   encryptionType:
-  etcdManaged:
   extraConfig:
   gatewayAPI.enableSecretsSync:
   gatewayAPI.enabled:
@@ -98,7 +97,6 @@ choices:
   enablePolicy: [default, always, never]
   enableRemoteNodeIdentity: [true]
   encryptionType: [wireguard]
-  etcdManaged: [false]
   identityAllocationMode: [crd]
   ipam: [kubernetes, eni]
   monitorAggregation: [none, disabled, lowest, low, medium, max, maximum, "0", "1", "2", "3", "4"]

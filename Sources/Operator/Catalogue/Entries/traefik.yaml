@@ -4,9 +4,14 @@ field: traefik
 chart: true
 namespace: traefik
 releases:
-- {version: 43.4.0, appVersion: v3.8.3, kubernetes: ">=1.30.0", files: [traefik-43.4.0.tgz]}
-- {version: 41.7.1, appVersion: v3.7.14, kubernetes: ">=1.25.0", files: [traefik-41.7.1.tgz]}
-- {version: 41.3.0, appVersion: v3.7.11, kubernetes: ">=1.25.0", former: true, files: [traefik-41.3.0.tgz]}
+- version: 43.4.0
+  kubernetes: ">=1.30.0"
+  files: [traefik-43.4.0.tgz]
+  prepareIf: gateway
+  preparation: the definitions of Gateway API 1.7.0
+# The chart's own v3.7.14 lacks fixes for security.
+- {version: 41.7.1, tag: v3.7.23, kubernetes: ">=1.25.0", files: [traefik-41.7.1.tgz]}
+- {version: 41.3.0, kubernetes: ">=1.25.0", former: true, files: [traefik-41.3.0.tgz]}
 source: https://traefik.github.io/charts/traefik
 otherReleases:
   version: ${version}
@@ -27,6 +32,7 @@ notices:
   - ^values\.(nodeSelector|affinity\.nodeAffinity)\.
   - ^values\.service\.spec\.type=(ClusterIP|NodePort)
   - '^patches\.[\s\S]*kind"?(=|: *)"?Deployment'
+  gateway: ['^values\.providers\.kubernetesGateway\.enabled=true']
   ownResources: ['^values\.resources\.']
 let:
   isOnEveryNode: {$if: cluster.hasNodeBalancer && !notices.ownLayout, $then: true}
@@ -44,6 +50,7 @@ refusals:
   remedy: choose another spec.kubeAPIServer.securePort, such as 6443
 values:
   global: {checkNewVersion: false}
+  image: {tag: "${release.tag}"}
   ports:
     # A pod that ends takes connections until kube-proxy has dropped it.
     web: {transport: &ending {$if: let.isOnEveryNode, lifeCycle: {requestAcceptGraceTimeout: 3s}}}

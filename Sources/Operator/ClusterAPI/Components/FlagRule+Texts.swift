@@ -10,6 +10,10 @@ extension FlagRule {
         "path": path(), "logPath": path(or: "-"),
         "plugin": name(like: "NodeRestriction"), "gate": name(like: "GracefulNodeShutdown"),
         "resource": one(among: ["cpu", "memory", "ephemeral-storage", "pid"]),
+        "directive": FlagRule("max-age=SECONDS, includeSubDomains or preload") { text in
+            ["includeSubDomains", "preload"].contains(text)
+                || text.hasPrefix("max-age=") && UInt(text.dropFirst(8)) != nil
+        },
         "labelKey": FlagRule("the key of a label") { isLabel(key: $0, value: "") },
         "api": FlagRule("an API such as batch/v1 or api/all") { consists($0, of: "-./") },
         "authorizers": FlagRule("a list of Node, RBAC, Webhook and ABAC") { text in

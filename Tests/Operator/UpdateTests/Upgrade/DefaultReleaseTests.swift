@@ -15,7 +15,10 @@ import Testing
 
     @Test("the default is the channel's newest release") func newest() {
         let releases = KubernetesVersion.supportedMinors.compactMap { Channel.stable.release(ofMinor: $0) }
-        #expect(releases.count == KubernetesVersion.supportedMinors.count)
+        #expect(
+            releases.map(\.minor)
+                == Array(KubernetesVersion.supportedMinors.lowerBound...KubernetesVersion.standard.minor)
+        )
         #expect(releases.max() == KubernetesVersion.standard)
     }
 
@@ -82,7 +85,9 @@ import Testing
         return bench
     }
 
-    @Test(arguments: [([], "3.6.18"), (["/v3.6."], "3.5.35"), (["/v3.6.", "/v3.5.3"], "3.5.26")])
+    @Test(arguments: [
+        ([], "3.6.18"), (["/v3.6."], "3.5.37"), (["/v3.6.", "/v3.5.37"], "3.5.35"), (["/v3.6.", "/v3.5.3"], "3.5.26"),
+    ])
     func aNewClusterFromAFileGetsWhatItsRepositoryHas(lacking: [String], expected: String) async throws {
         let bench = try await silent(lacking: lacking)
         try await bench.succeed(update)

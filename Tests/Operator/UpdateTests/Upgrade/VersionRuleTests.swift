@@ -23,7 +23,8 @@ private let revert = "revert 1 --name \(UpgradeScene.cluster) --yes"
         (27, [25, 26, 27], [26, 27], [26, 27, 28]),
         (28, [25, 26, 27, 28], [27, 28], [27, 28, 29]),
         (36, [33, 34, 35, 36], [35, 36], [35, 36, 37]),
-        (37, [34, 35, 36, 37], [36, 37], [36, 37]),
+        (37, [34, 35, 36, 37], [36, 37], [36, 37, 38]),
+        (38, [35, 36, 37, 38], [37, 38], [37, 38]),
     ]
 
     @Test("the skew is that of the published policy") func skew() {
@@ -57,7 +58,10 @@ private let revert = "revert 1 --name \(UpgradeScene.cluster) --yes"
                 from: ClusterVersions(kubernetes: release, etcd: "3.4.23", runtime: release.standardRuntime)
             )
             for minor in minors where minor > first {
-                path.go(to: try #require(Channel.stable.release(ofMinor: minor)))
+                // The channel ends with the default.
+                let unlisted =
+                    minor > KubernetesVersion.standard.minor ? KubernetesVersion(major: 1, minor: minor, patch: 0) : nil
+                path.go(to: try #require(Channel.stable.release(ofMinor: minor) ?? unlisted))
                 #expect(path.end.kubernetes.minor == minor && (path.end.emulated != nil) == (minor >= 32))
             }
             for step in path.steps {

@@ -107,7 +107,7 @@ struct EBSVolume: AWSObject, Tagged {
             code: "volume-vanished",
             "\(failure.message.prefix { $0 != " " }) has disappeared after its creation, as an encrypted one does if the caller may not use its key in KMS",
             hint:
-                "check that the key, or the account's default key for EBS, is enabled, and allow the caller \(actions); kopslite toolbox policy has the statement"
+                "check that the key, or the account's default key for EBS, is enabled, and allow the caller \(actions); for the statement, run kopslite toolbox policy"
         )
     }
 

@@ -38,7 +38,6 @@ package enum HarmlessFields {
     private static func ciliumStoreWarnings(in spec: JSONValue) -> [SpecProblem] {
         let cilium = SpecPath("spec", "networking", "cilium")
         var paths: [SpecPath] = []
-        if spec.member(at: "networking.cilium.etcdManaged") == true { paths.append(cilium.key("etcdManaged")) }
         if spec.member(at: "networking.cilium.identityAllocationMode") == "kvstore" {
             paths.append(cilium.key("identityAllocationMode"))
         }

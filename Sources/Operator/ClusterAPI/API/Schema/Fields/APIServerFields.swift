@@ -102,7 +102,7 @@ enum APIServerFields {
             serviceNodePortRange text --service-node-port-range rule=portRange shown = `30000-32767` # Sets the range of node ports, which the firewalls follow.
             storageBackend text --storage-backend ours=etcd3 remedy: remove it, it is always etcd3
             storageInitializationTimeout duration --storage-initialization-timeout from=31 # Sets how long a starting API server waits for its storage before it reports ready.
-            strictTransportSecurityDirectives texts --strict-transport-security-directives from=21 shown # Lists the directives of the header for HSTS, such as max-age=31536000.
+            strictTransportSecurityDirectives texts --strict-transport-security-directives rule=directive from=21 shown # Lists the directives of the header for HSTS, such as max-age=31536000.
             targetRamMb int --target-ram-mb until=23 # Sizes the API server's caches for so many megabytes.
             tlsCertFile text noop=/srv/kubernetes/kube-apiserver/server.crt --tls-cert-file ours=/etc/kubernetes/pki/kube-apiserver/server.crt remedy: set spec.additionalSans, or tls-sni-cert-key in extraArgs
             tlsCipherSuites texts --tls-cipher-suites rule=cipherSuite shown = those with ECDHE, and AES-GCM or ChaCha20 # Lists the cipher suites that the API server accepts for TLS 1.2.

@@ -127,7 +127,7 @@ enum NetworkFields {
             enableUnreachableRoutes bool
             encryptionType text = required with enableEncryption # Chooses WireGuard, which is the only kind of encryption here.
             envoyLog text unread
-            etcdManaged bool = `false` # States that Cilium has no etcd of its own, which cannot be changed.
+            etcdManaged bool noop=false harmless: Cilium keeps its state in the API here
             extraConfig map = none # Adds these entries to Cilium's ConfigMap.
             gatewayAPI object = none # Configures Cilium's controller for the Gateway API.
             hubble object = none # Configures Hubble, which observes the pods' traffic.
