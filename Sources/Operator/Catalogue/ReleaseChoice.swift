@@ -1,6 +1,6 @@
+// SPDX-License-Identifier: Apache-2.0
 import ClusterAPI
 import Core
-// SPDX-License-Identifier: Apache-2.0
 import KubeAPI
 
 /// The release of an add-on for a cluster whose spec names none.

@@ -96,7 +96,7 @@ struct GroupLauncher: Launcher {
         return userData
     }
 
-    /// Since 3.13, Python refuses authorities that nodeup takes. The hook is that of PEP 476.
+    /// Sets the hook of PEP 476, because since 3.13, Python refuses authorities that nodeup takes.
     private static let lenience = """
         import ssl
         trust = ssl.create_default_context()
