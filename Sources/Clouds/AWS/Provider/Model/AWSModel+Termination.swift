@@ -37,7 +37,9 @@ extension AWSModel {
         guard spec.terminationHandler != nil, !group.spec.role.isBastion else { return scaling }
         let name = AWSNames.terminationHook(of: group.metadata.name)
         var scaling = scaling
-        if let key = spec.terminationHandler?.text("managedASGTag") { scaling.tags = scaling.tags.adding([key: ""]) }
+        if let key = spec.terminationHandler?.text("managedASGTag"), key != names.ownershipTag {
+            scaling.tags = scaling.tags.adding([key: ""])
+        }
         return scaling.adding(
             LifecycleHook(
                 name: name,
