@@ -1,4 +1,5 @@
 """A seeded property over kops' files: `get` returns what `create -f` was given, and neither that nor the file changes anything again."""
+import json
 import os
 import random
 import re
@@ -26,7 +27,8 @@ Loader.add_constructor('tag:yaml.org,2002:timestamp', lambda _, node: node.value
 
 
 def objects(text):
-    found = [each for each in yaml.load_all(text, Loader) if each]
+    # Keys are text, as in kops.
+    found = json.loads(json.dumps([each for each in yaml.load_all(text, Loader) if each]))
     for each in found:
         # kops sets it too.
         each.get('metadata', {}).pop('creationTimestamp', None)
