@@ -22,6 +22,8 @@ package struct CatalogueAddon: Sendable {
     package let fixed: [String: String]
     /// The add-on at the release that comes next, should the files of this one not be had; at most one.
     package private(set) var fallbacks: [CatalogueAddon] = []
+    /// The last minor of Kubernetes that its project tests it with, if the cluster's is later.
+    package let lastTestedMinor: Int?
     /// Why it is not at a better release.
     package private(set) var advice: String?
     /// The field in which to name its release, if the right one follows from the one that runs.
@@ -75,6 +77,7 @@ package struct CatalogueAddon: Sendable {
         }
         name = entry.name
         version = release["version"]?.string ?? ""
+        lastTestedMinor = release["tested"]?.wholeNumber.flatMap { $0 < subject.kubernetes.minor ? $0 : nil }
         field = entry.path
         isPodNetwork = entry.isPodNetwork
         isStated = entry.isChosen(in: subject.spec, override) == true

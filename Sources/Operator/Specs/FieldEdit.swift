@@ -54,7 +54,11 @@ package struct FieldEdit: Sendable {
     package static func apply(_ edits: [Self], to object: APIObject) throws -> APIObject {
         let type = if case .cluster = object { "cluster" } else { "instanceGroup" }
         for edit in edits { try edit.refuseRival(among: edits, in: object.document, ofType: type) }
-        return try APIObject(tolerating: edits.reduce(object.document) { try $1.apply(to: $0, ofType: type) })
+        return try APIObject(
+            tolerating: AddedFields.changing(object.document) { document in
+                try edits.reduce(document) { try $1.apply(to: $0, ofType: type) }
+            }
+        )
     }
 
     /// Throws if the field's other path gives it another value; two values for a list or a map only add up.

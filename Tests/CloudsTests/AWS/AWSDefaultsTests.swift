@@ -29,6 +29,34 @@ import Testing
         }
     }
 
+    /// Leaves the addresses out of the descriptions of instance types.
+    private struct Undescribing: HTTPClient {
+        func send(_ request: HTTPRequest) async throws -> HTTPResponse {
+            var response = try await CurlClient().send(request)
+            response.body.replace("ipv4AddressesPerInterface".utf8, with: "other".utf8)
+            return response
+        }
+    }
+
+    @Test func aLimitOfPodsStaysWhileItsTypeIsNotDescribed() async throws {
+        try await AWSBench.run { bench in
+            var bench = bench
+            bench.variables["KOPSLITE_COMPAT"] = "kops"
+            try await bench.succeed(
+                "create cluster --zones us-east-1a --kubernetes-version 1.34.3 --networking amazonvpc --node-size t3.medium"
+            )
+            try await bench.succeed(#"set cluster spec.addonOverrides=[{"name":"amazon-vpc","managed":false}]"#)
+            try await bench.converge()
+            let current = try await CurrentConfiguration(
+                of: "demo.example.com",
+                in: ClusterRepository(store: bench.store)
+            )
+            #expect(current?.nodes.values.first { $0.role == .node }?.flags["kubelet"]?["max-pods"] == "17")
+            bench.wire.reroute(through: Undescribing())
+            #expect(try await bench.succeed("update cluster").contains("No changes need"))
+        }
+    }
+
     private func suspended(_ bench: AWSBench) async throws -> [String] {
         let names: JSONValue = ["AutoScalingGroupNames": ["member": ["1": "nodes.demo.example.com"]]]
         let groups = try await bench.client.call(.autoscaling, "DescribeAutoScalingGroups", names).list(

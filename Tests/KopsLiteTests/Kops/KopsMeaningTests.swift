@@ -64,10 +64,11 @@ import Testing
             #expect(try await bench.repository.existing(Self.name).document == stored.document)
         }
 
-        try await bench.succeed("edit cluster \(Self.name) --set spec.containerd.version=2.2.10")
-        #expect(
-            try await bench.json(of: "get cluster \(Self.name)").member(at: "spec.containerd") == ["version": "2.2.10"]
-        )
+        for version in [try #require(stored.document.member(at: "spec.containerd.version")?.string), "2.2.10"] {
+            try await bench.succeed("edit cluster \(Self.name) --set spec.containerd.version=\(version)")
+            let containerd = try await bench.json(of: "get cluster \(Self.name)").member(at: "spec.containerd")
+            #expect(containerd == ["version": .string(version)])
+        }
     }
 
     @Test func aLostSpecComesBackWithItsConventions() async throws {

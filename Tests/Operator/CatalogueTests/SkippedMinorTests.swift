@@ -67,6 +67,7 @@ struct SkippedMinorTests {
         let addon = try choice(of: "cilium", "networking: {cilium: {}}", kubernetes, running: running)
         #expect(([addon] + addon.fallbacks).map(\.version) == releases)
         #expect(advice.map { addon.advice?.hasSuffix($0) == true } ?? (addon.advice == nil))
+        #expect(addon.fallbacks.allSatisfy { $0.lastTestedMinor == (kubernetes == "1.34.3" ? 33 : nil) })
         #expect(try step(of: "cilium", from: running, to: addon.version) == nil)
         #expect(addon.needs.chains.map(\.name) == ["CILIUM_POST_nat"])
     }

@@ -44,10 +44,10 @@ package struct AWSProvider: CloudProvider {
     package func operatorAccess(to store: String, for cluster: Cluster?) throws -> OperatorAccess? {
         guard BucketLocation(url: store)?.scheme == "s3" else { return nil }
         let copies = cluster?.spec.etcdClusters.compactMap { $0.backups?.backupStore } ?? []
-        let urls = [store] + copies + [cluster?.discoveryLocation?.url].compactMap(\.self)
+        let (stores, discovery) = ([store] + copies, [cluster?.discoveryLocation?.url].compactMap(\.self))
         return try OperatorPolicy.access(
-            in: urls.compactMap(BucketLocation.init).filter { $0.scheme == "s3" },
-            publishingIn: (cluster?.discoveryLocation?.url).flatMap(BucketLocation.init)
+            in: (stores + discovery).compactMap(BucketLocation.init).filter { $0.scheme == "s3" },
+            withACLs: (stores.filter { $0.contains(/[?&]acl=/) } + discovery).compactMap(BucketLocation.init)
         )
     }
 

@@ -121,6 +121,11 @@ struct CreateClusterCommand: ContextCommand {
         }
         let stated = Declaration(clusterName: name, objects: objects)
         let declaration = try await context.dialect.completing(stated, in: repository, context.world)
+        // kops' defaults can switch on what the spec then excludes.
+        if let cluster = declaration.cluster, cluster.hasKopsDefaults {
+            let (store, clouds) = (repository.store.url, repository.providers.rules)
+            _ = try ResolvedCluster(cluster, groups: declaration.groups, store: store, clouds: clouds)
+        }
         try await context.beginKeyring(for: declaration, in: repository, isShared: sharing.shareKeyring)
         _ = try await declaration.create(in: repository.store, now: context.world.now)
         context.console.line("Cluster configuration has been created.")

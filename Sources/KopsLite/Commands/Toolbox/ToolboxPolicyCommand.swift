@@ -124,7 +124,9 @@ struct ToolboxPolicy: ContextCommand {
                 context.console.note("warning: what the spec of \(name) needs besides is left out: \(reason)")
             }
         }
-        let found = try ProviderList.supported.all.compactMap { try $0.operatorAccess(to: url, for: cluster) }
+        // The environment can add options to a bucket's URL.
+        let complete = BucketLocation(url: url) == nil ? url : try state.open(in: context).url
+        let found = try ProviderList.supported.all.compactMap { try $0.operatorAccess(to: complete, for: cluster) }
         let language = BucketLocation.policyLanguages.first { $0.scheme == BucketLocation(url: url)?.scheme }?.name
         guard let access = found.first, [nil, Format.table.rawValue, language].contains(format?.rawValue) else {
             throw CommandFailure(

@@ -91,8 +91,9 @@ package struct AddonResolver {
                 continue
             }
             addons[index] = former
+            let age = former.lastTestedMinor.map { ", which is only tested with Kubernetes up to 1.\($0)" } ?? ""
             warnings.append(
-                "the add-on \(addon.name) is at \(former.version), since \(addon.version) cannot be had; copy"
+                "the add-on \(addon.name) is at \(former.version)\(age), since \(addon.version) cannot be had; copy"
                     + " \(file.url) and the release's other files to \(file.path.dropLast(file.path.split(separator: "/").last?.count ?? 0)) in the file repository"
             )
         }

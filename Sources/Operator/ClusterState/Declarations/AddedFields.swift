@@ -40,6 +40,17 @@ package enum AddedFields {
         )
     }
 
+    /// A document after a change; whatever the change states becomes the author's, even with the value that it had.
+    package static func changing(
+        _ document: JSONValue,
+        by change: (JSONValue) throws -> JSONValue
+    ) rethrows -> JSONValue {
+        let changed = try change(document)
+        guard let listed = paths(in: changed) else { return changed }
+        let stated = try change(hiding(in: document))
+        return listing(listed.filter { value(at: $0, in: stated) == .none }, in: changed)
+    }
+
     /// A merge's base with the stored list, which is nobody's change.
     package static func aligning(_ base: JSONValue, with stored: JSONValue?) -> JSONValue {
         stored.flatMap(paths).map { listing($0, in: base) } ?? base

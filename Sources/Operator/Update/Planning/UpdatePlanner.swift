@@ -102,6 +102,8 @@ package struct UpdatePlanner: UpdatePart {
     }
 
     /// As under kops, kubelet takes no more pods than its machine has addresses for.
+    ///
+    /// A group about which the cloud says nothing keeps what is published.
     private func podLimits(
         of cluster: ResolvedCluster,
         over inForce: CurrentConfiguration?,
@@ -110,8 +112,11 @@ package struct UpdatePlanner: UpdatePart {
         guard cluster.cluster.hasKopsDefaults, cluster.addonNeeds.contains(where: \.sharesMachineNetwork) else {
             return [:]
         }
-        if asksCloud, let cloud = cloud as? any PodLimiting { return try await cloud.podLimits(of: cluster) }
-        return (inForce?.nodes ?? [:]).compactMapValues { $0.flags["kubelet"]?["max-pods"].flatMap { Int($0) } }
+        let published = (inForce?.nodes ?? [:]).compactMapValues {
+            $0.flags["kubelet"]?["max-pods"].flatMap { Int($0) }
+        }
+        guard asksCloud, let cloud = cloud as? any PodLimiting else { return published }
+        return published.merging(try await cloud.podLimits(of: cluster)) { _, seen in seen }
     }
 
     /// A revert brings back the defaults of its generation, but only `false` ends the encryption of Secrets.

@@ -84,8 +84,8 @@ enum OperatorPolicy {
     private static let objectActions = ["s3:DeleteObject", "s3:GetObject", "s3:PutObject"]
 
     /// All that any cluster in some folders may need.
-    static func access(in folders: [BucketLocation], publishingIn discovery: BucketLocation?) throws -> OperatorAccess {
-        let more = [keyStatement] + [discovery].compactMap { $0.map(publishing) }
+    static func access(in folders: [BucketLocation], withACLs: [BucketLocation]) throws -> OperatorAccess {
+        let more = [keyStatement] + withACLs.map(publishing)
         let document = document(
             allowing: PermissionTable.actions(for: Set(Purpose.allCases)),
             in: folders,
@@ -95,7 +95,7 @@ enum OperatorPolicy {
             PermissionTable.actions(for: [purpose]).map { [$0, purpose.rawValue] }
         }
         rows += keyActions.map { [$0, "volumes or a bucket with a key of your own"] }
-        if discovery != nil { rows.append([aclAction, "a discovery store with ACLs"]) }
+        if !withACLs.isEmpty { rows.append([aclAction, "a store whose objects get ACLs"]) }
         return OperatorAccess(
             text: String(decoding: try document.encoded(), as: UTF8.self),
             rows: (bucketActions + objectActions).map { [$0, "the state store"] } + rows

@@ -19,6 +19,8 @@ extension AWSCloud: PodLimiting {
             else { continue }
             limits[type["instanceType"]] = min(110, interfaces * (addresses - 1) + 2)
         }
-        return types.compactMapValues { $0.compactMap { limits[$0] }.min() }
+        return types.compactMapValues { names in
+            names.allSatisfy(limits.keys.contains) ? names.compactMap { limits[$0] }.min() : nil
+        }
     }
 }
