@@ -46,7 +46,7 @@ import Testing
                 "create cluster --zones us-east-1a --kubernetes-version 1.34.3 --networking amazonvpc --node-size t3.medium"
             )
             try await bench.succeed(#"set cluster spec.addonOverrides=[{"name":"amazon-vpc","managed":false}]"#)
-            try await bench.converge()
+            try await bench.succeed("update cluster --yes --create-kube-config=false")
             let current = try await CurrentConfiguration(
                 of: "demo.example.com",
                 in: ClusterRepository(store: bench.store)

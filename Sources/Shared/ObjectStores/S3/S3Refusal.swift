@@ -107,6 +107,13 @@ struct S3Refusal {
 
     /// The permission required for the request, as AWS calls it.
     private var permission: String {
+        // S3 also needs the right to set an ACL or to use the bucket's key, and says so within an account.
+        let words = (answer.message ?? "").split(separator: " ")
+        if let action = words.drop(while: { $0 != "perform:" }).dropFirst().first,
+            action == "s3:PutObjectAcl" || action.hasPrefix("kms:")
+        {
+            return String(action)
+        }
         let object = "arn:aws:s3:::\(location.bucket)/\(call.key)"
         switch call.method {
         case "GET" where call.key.isEmpty:

@@ -153,9 +153,13 @@ struct UsedClusterTests {
                 #expect(live.member(at: path) == old.member(at: path), "\(path) of \(workload)")
             }
             let tags = [old, live].map {
-                AddonContinuity.images(of: $0, in: "containers").mapValues { $0.firstMatch(of: /:v[\d.]+/)?.0 }
+                AddonContinuity.images(of: $0, in: "containers").compactMapValues { image in
+                    image.firstMatch(of: /:v([\d.]+)/)?.1.split(separator: ".").compactMap { Int($0) }
+                }
             }
-            #expect(tags[0].filter { tags[1][$0] ?? $1 != $1 } == [:], "\(workload) has \(tags[1])")
+            // A newer release is taken where its files are at hand, but never an older one.
+            let older = tags[0].filter { tags[1][$0]?.lexicographicallyPrecedes($1) == true }
+            #expect(older == [:], "\(workload) has \(tags[1])")
         }
         let corefile = try await client.get("/api/v1/namespaces/kube-system/configmaps/coredns")?["data"]?["Corefile"]?
             .string
