@@ -45,7 +45,10 @@ import Testing
             try await bench.succeed(
                 "create cluster --zones us-east-1a --kubernetes-version 1.34.3 --networking amazonvpc --node-size t3.medium"
             )
-            try await bench.succeed(#"set cluster spec.addonOverrides=[{"name":"amazon-vpc","managed":false}]"#)
+            let overrides = ["amazon-vpc", "aws-cloud-controller", "aws-ebs-csi-driver"].map {
+                #"{"name":"\#($0)","managed":false}"#
+            }
+            try await bench.succeed("set cluster spec.addonOverrides=[\(overrides.joined(separator: ","))]")
             try await bench.succeed("update cluster --yes --create-kube-config=false")
             let current = try await CurrentConfiguration(
                 of: "demo.example.com",
@@ -53,7 +56,7 @@ import Testing
             )
             #expect(current?.nodes.values.first { $0.role == .node }?.flags["kubelet"]?["max-pods"] == "17")
             bench.wire.reroute(through: Undescribing())
-            #expect(try await bench.succeed("update cluster").contains("No changes need"))
+            #expect(try await bench.succeed("update cluster --create-kube-config=false").contains("No changes"))
         }
     }
 

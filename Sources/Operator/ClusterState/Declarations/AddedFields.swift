@@ -29,8 +29,9 @@ package enum AddedFields {
     /// One that has the list was made from the whole stored document, so what it lacks has been removed on purpose.
     package static func keeping(in document: JSONValue, from stored: JSONValue?) -> JSONValue {
         guard let stored, let listed = paths(in: stored) else { return document }
-        if paths(in: document) != nil {
-            return listing(listed.filter { value(at: $0, in: document) == value(at: $0, in: stored) }, in: document)
+        if let own = paths(in: document) {
+            let both = listed.filter(own.contains)
+            return listing(both.filter { value(at: $0, in: document) == value(at: $0, in: stored) }, in: document)
         }
         let givesUpDNS = document.member(at: "spec.topology.dns.type") == "None"
         let kept = listed.filter { value(at: $0, in: document) == .none && !(givesUpDNS && $0.last == "dnsZone") }
