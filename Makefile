@@ -34,7 +34,8 @@ DEBUG_INFO ?= -gnone
 # Another toolchain or a newer package may warn, so only .ci/run sets WARNINGS=errors.
 STRICT := $(if $(filter errors,$(WARNINGS)),-Xswiftc -warnings-as-errors)
 # Both builds link the Swift runtime statically, so that machines can run their programs.
-STATIC := --static-swift-stdlib --disable-index-store -Xswiftc -use-ld=lld $(STRICT) -Xswiftc $(DEBUG_INFO)
+STATIC := --static-swift-stdlib --disable-index-store -Xswiftc -use-ld=lld $(STRICT) -Xswiftc $(DEBUG_INFO) \
+	-Xcc $(patsubst -gnone,-g0,$(DEBUG_INFO))
 # The one build of `make demo` and `make test`. The tests are linked dynamically, but name libraries that only exist as archives.
 SWIFT_RESOURCES := $(shell PATH='$(PATH)'; swiftc -print-target-info 2> /dev/null | sed -n 's/.*"runtimeResourcePath": "\(.*\)".*/\1/p')
 export SWIFT_SHARED_MODULES := $(SWIFT_RESOURCES)/linux
@@ -291,6 +292,7 @@ sim: simulator
 
 bench: host test-tools release all-assets test-build
 	@bench/run
+	@bench/commands
 	@bench/state
 	@bench/groups
 	@bench/etcd

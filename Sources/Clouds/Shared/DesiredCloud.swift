@@ -1,5 +1,6 @@
-// SPDX-License-Identifier: Apache-2.0
 package import ClusterAPI
+// SPDX-License-Identifier: Apache-2.0
+import Core
 
 /// All cloud resources that a cluster needs.
 package struct DesiredCloud: Sendable, Equatable {
@@ -23,7 +24,7 @@ package struct DesiredCloud: Sendable, Equatable {
     /// The ranges of pods and Services; the local cloud lets no packet for them leave the host.
     package var clusterRanges: [String] = []
     /// What else the cloud needs for its way to launch machines.
-    package var launch = MachineLaunch.asListed
+    @Indirect package var launch = MachineLaunch.asListed
 
     package init(
         clusterName: String,

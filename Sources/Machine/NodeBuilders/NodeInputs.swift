@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+package import Core
 package import FoundationEssentials
 package import NodeAPI
 package import PKI
@@ -12,7 +13,7 @@ package struct NodeInputs: Codable, Sendable, Equatable {
     /// The machine's identity.
     package var boot: BootConfig
     package var followed: FollowedGeneration
-    package var config: NodeConfig
+    @Indirect package var config: NodeConfig
     /// The only files that the machine may download; `nil` if the cluster is not sealed.
     package var lock: AssetLock?
     /// The keysets with private keys that the machine's role may read, by name: `kubernetes-ca`, `etcd-clients-ca`,

@@ -1,7 +1,8 @@
-// SPDX-License-Identifier: Apache-2.0
 import Clouds
 import ClusterAPI
 import ClusterState
+// SPDX-License-Identifier: Apache-2.0
+import Core
 import Foundation
 import Keys
 import Machines
@@ -9,7 +10,7 @@ import StateStore
 
 /// What the parts of one update work on.
 struct UpdateContext: Sendable {
-    let request: UpdateRequest
+    @Indirect private(set) var request: UpdateRequest
     let cloud: any Cloud
     let world: any World
     /// One time for everything that the update writes.

@@ -5,12 +5,21 @@ package import Core
 package struct Cluster: Sendable, Equatable {
     /// The cluster's name, which is its DNS name, and its labels.
     package var metadata: ObjectMeta
-    package var spec: ClusterSpec { didSet { written = Written() } }
+    /// As a property wrapper, it would copy the whole spec for each field that is read.
+    private var stored: Indirect<ClusterSpec>
     var written = Written()
+
+    package var spec: ClusterSpec {
+        _read { yield stored.wrappedValue }
+        _modify {
+            written = Written()
+            yield &stored.wrappedValue
+        }
+    }
 
     package init(metadata: ObjectMeta, spec: ClusterSpec) {
         self.metadata = metadata
-        self.spec = spec
+        stored = Indirect(wrappedValue: spec)
     }
 
     /// Decodes a document, such as the one in the store.

@@ -1,8 +1,9 @@
-// SPDX-License-Identifier: Apache-2.0
 package import CloudObjects
 package import Clouds
 package import ClusterAPI
 import ClusterState
+// SPDX-License-Identifier: Apache-2.0
+package import Core
 import Machines
 import Rollout
 import StateStore
@@ -16,7 +17,7 @@ package struct UpdatePlan {
     /// What an operator should know about the add-ons, the releases and the downloads.
     let warnings: [String]
     /// The cluster with all that was found out about it, and the store as it was checked.
-    let context: UpdateContext
+    @Indirect var context: UpdateContext
     let addons: ResolvedAddons
     /// The keys and secrets still to create, such as `keyset/etcd-clients-ca`.
     let missing: [String]
@@ -29,9 +30,9 @@ package struct UpdatePlan {
     /// The machines that only an urgent update gets past.
     let outdatedAgents: OutdatedAgents
     /// The objects for nodes and the resources in the cloud, as far as they do not depend on missing keys.
-    package let desired: DesiredState
+    @Indirect package var desired: DesiredState
     package let removal: MachineRemoval
-    let deletionGuard: DeletionGuard
+    @Indirect var deletionGuard: DeletionGuard
     /// What that rule has found when the plan was made.
     let deletionWarnings: [String]
     /// What the cloud had; `nil` if the request leaves it alone.
@@ -39,7 +40,7 @@ package struct UpdatePlan {
     /// The account and region that the changes are for; `nil` if the cloud has none.
     package let location: CloudLocation?
     /// The rolling update that is approved together with the changes; `nil` if none follows them.
-    var rollout: RolloutPlan?
+    @Indirect var rollout: RolloutPlan? = nil
 
     package var request: UpdateRequest { context.request }
     /// Whatever else goes into the generation has to be read here.
