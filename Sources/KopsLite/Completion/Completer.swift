@@ -1,6 +1,7 @@
-// SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
 import Core
+// SPDX-License-Identifier: Apache-2.0
+import NodeAPI
 
 /// Finds what the last word of a command line can become, by the parser's own description of the commands.
 struct Completer {
@@ -11,7 +12,8 @@ struct Completer {
 
     private let context: CommandContext
     private let current: String
-    private var command: JSONValue
+    private var command: any ParsableCommand.Type = Root.self
+    private var arguments: [JSONValue]
     private var path: [String] = []
     private var operands: [String] = []
     /// The values that options have so far, by their long names.
@@ -22,8 +24,8 @@ struct Completer {
     init(words: [String], context: CommandContext) throws {
         self.context = context
         current = words.last ?? ""
-        command = try JSONValue(parsing: Array(Root._dumpHelp().utf8))["command"] ?? [:]
-        for word in words.dropLast().drop(while: { $0 == "help" }) { take(word) }
+        arguments = try Self.arguments(of: command)
+        for word in words.dropLast().drop(while: { $0 == "help" }) { try take(word) }
     }
 
     func candidates() async -> [Candidate] {
@@ -37,32 +39,46 @@ struct Completer {
             for index in found.indices { found[index].word = "\(name)=\(found[index].word)" }
         } else if current.hasPrefix("-") {
             found = arguments.filter { $0["shouldDisplay"] == true }.flatMap { argument in
-                Self.names(of: argument).map { Candidate(word: $0, description: Self.abstract(of: argument)) }
+                Self.names(of: argument).map {
+                    Candidate(word: $0, description: Self.summary(argument["abstract"]?.string ?? ""))
+                }
             }
         } else {
-            found = subcommands.filter { operands.isEmpty && $0["shouldDisplay"] != false }.map {
-                Candidate(word: $0["commandName"]?.string ?? "", description: Self.abstract(of: $0))
+            found = subcommands.filter { operands.isEmpty && $0.configuration.shouldDisplay }.map {
+                Candidate(word: $0._commandName, description: Self.summary($0.configuration.abstract))
+            }
+            if path.isEmpty, operands.isEmpty {
+                found.append(Candidate(word: "help", description: "Show a command's help."))
             }
             if let operand { found += await values(of: operand, beginning: current) }
         }
         return found.filter { $0.word.hasPrefix(current) }
     }
 
-    private var subcommands: [JSONValue] { command["subcommands"]?.array ?? [] }
+    private var subcommands: [any ParsableCommand.Type] { command.configuration.subcommands }
+
+    /// The parser describes a command together with all below it, which would take most of a completion's time.
+    private struct WithoutSubcommands<Command: ParsableCommand>: ParsableCommand {
+        static var configuration: CommandConfiguration { .init(commandName: "alone", version: Release.version) }
+        @OptionGroup var command: Command
+    }
 
     /// A command such as `get` takes the options of the subcommand that it stands for.
-    private var arguments: [JSONValue] {
-        let implied = subcommands.first { $0["commandName"] == command["defaultSubcommand"] }
-        return (implied ?? command)["arguments"]?.array ?? []
+    private static func arguments(of command: any ParsableCommand.Type) throws -> [JSONValue] {
+        func dump<Command: ParsableCommand>(_: Command.Type) -> String { WithoutSubcommands<Command>._dumpHelp() }
+        let meant: any ParsableCommand.Type = command.configuration.defaultSubcommand ?? command
+        return try JSONValue(parsing: Array(dump(meant).utf8)).member(at: "command.arguments")?.array ?? []
     }
 
     private var operand: JSONValue? {
         let all = arguments.filter { $0["kind"] == "positional" }
-        guard subcommands.isEmpty || command["defaultSubcommand"] == "cluster" else { return .none }
+        guard subcommands.isEmpty || command.configuration.defaultSubcommand?._commandName == "cluster" else {
+            return .none
+        }
         return operands.count < all.count ? all[operands.count] : all.last { $0["isRepeating"] == true }
     }
 
-    private mutating func take(_ word: String) {
+    private mutating func take(_ word: String) throws {
         if let option = pending {
             values[Self.longName(of: option)] = word
             pending = .none
@@ -71,8 +87,8 @@ struct Completer {
             guard let option = option(named: parts[0]), option["kind"] == "option" else { return }
             if parts.count == 2 { values[Self.longName(of: option)] = parts[1] } else { pending = option }
         } else if operands.isEmpty, let next = subcommands.first(where: { Self.isNamed($0, word) }) {
-            command = next
-            path.append(next["commandName"]?.string ?? "")
+            (command, arguments) = (next, try Self.arguments(of: next))
+            path.append(next._commandName)
         } else {
             operands.append(word)
         }
@@ -93,8 +109,8 @@ struct Completer {
         return await source.candidates(for: name, beginning: typed)
     }
 
-    private static func isNamed(_ command: JSONValue, _ word: String) -> Bool {
-        command["commandName"]?.string == word || command["aliases"]?.array?.contains(.string(word)) == true
+    private static func isNamed(_ command: any ParsableCommand.Type, _ word: String) -> Bool {
+        command._commandName == word || command.configuration.aliases.contains(word)
     }
 
     private static func names(of argument: JSONValue) -> [String] {
@@ -103,7 +119,5 @@ struct Completer {
 
     private static func longName(of option: JSONValue) -> String { option["preferredName"]?["name"]?.string ?? "" }
 
-    private static func abstract(of part: JSONValue) -> String {
-        String((part["abstract"]?.string ?? "").prefix { $0 != ";" && $0 != "\n" })
-    }
+    private static func summary(_ abstract: String) -> String { String(abstract.prefix { $0 != ";" && $0 != "\n" }) }
 }
