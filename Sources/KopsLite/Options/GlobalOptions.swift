@@ -141,6 +141,11 @@ struct ClusterArguments: ParsableArguments {
 
     func name(in context: CommandContext) throws -> String { try nameOption.resolve(clusterName, in: context) }
     func repository(in context: CommandContext) throws -> ClusterRepository { try state.repository(in: context) }
+
+    /// The repository for a command that only looks at the cluster.
+    func snapshot(in context: CommandContext) async throws -> ClusterRepository {
+        try await repository(in: context).snapshot(of: name(in: context))
+    }
 }
 
 struct FilenameOption: ParsableArguments {

@@ -29,7 +29,7 @@ struct GetInstances: ContextCommand {
         let context = try api.applied(to: context)
         let printer = try shape.printer(for: output, in: context)
         let name = try target.name(in: context)
-        let repository = try target.repository(in: context)
+        let repository = try await target.snapshot(in: context)
         let rows = try await planned(name, repository, context)
         if context.dialect == .kops {
             let cluster = try await ClusterResolver(in: repository).resolvedToInspect(name)

@@ -53,12 +53,9 @@ struct RollingUpdateClusterCommand: ContextCommand {
     func run(in context: CommandContext) async throws {
         let context = try api.applied(to: context)
         let name = try target.name(in: context)
-        let update = try await RollingUpdate(
-            of: name,
-            options: options(),
-            in: target.repository(in: context),
-            context.world
-        )
+        let chosen = try options()
+        let repository = yes || pause ? try target.repository(in: context) : try await target.snapshot(in: context)
+        let update = try await RollingUpdate(of: name, options: chosen, in: repository, context.world)
         let (console, observer) = (context.console, rollout.observer(of: name, in: context))
         if pause {
             let holder = try await update.pause()
@@ -84,7 +81,7 @@ struct RollingUpdateClusterCommand: ContextCommand {
         var plan = try await update.plan()
         try plan.outdatedAgents.refuse()
         if !cloudonly, plan.unseenNodes == nil {
-            try await plan.findImmovablePods(of: update.cluster, in: target.repository(in: context), context.world)
+            try await plan.findImmovablePods(of: update.cluster, in: repository, context.world)
         }
         let short = plan.groups.filter { $0.machines.count < $0.spec.spec.minSize ?? 0 }
         if !short.isEmpty { try await update.refuseOtherAccount() }
@@ -103,7 +100,7 @@ struct RollingUpdateClusterCommand: ContextCommand {
         }
         func renewPods() async throws -> Bool {
             guard !cloudonly, selection.groups.isEmpty, selection.roles.isEmpty else { return false }
-            return try await context.renewPods(of: update.cluster, in: target.repository(in: context), isConfirmed: yes)
+            return try await context.renewPods(of: update.cluster, in: repository, isConfirmed: yes)
         }
         guard !plan.isEmpty else {
             guard try await renewPods() else { return console.line("No rolling-update required.") }

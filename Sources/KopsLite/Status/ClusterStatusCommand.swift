@@ -22,7 +22,7 @@ struct ClusterStatusCommand: ContextCommand {
 
     func run(in context: CommandContext) async throws {
         let context = try api.applied(to: context)
-        let repository = try target.repository(in: context)
+        let repository = try await target.snapshot(in: context)
         let name = try target.name(in: context)
         let cluster = try await ClusterResolver(in: repository).resolvedDespiteLostGroups(name)
         var status = try await ClusterStatus(of: cluster, in: repository, context.world)

@@ -64,7 +64,7 @@ package enum DefaultRange {
         let name = cluster.metadata.name
         let layout = ClusterLayout(clusterName: name)
         var range: IPv4CIDR?
-        if try await !repository.store.list(layout.generations()).isEmpty {
+        if try await repository.store.hasGenerations(of: layout) {
             let pods = try await CurrentConfiguration(of: name, in: repository)?.nodes.values.first?.network.podCIDR
             range = first { $0.subnet(addingBits: 1, number: 1)?.description == pods }
         } else if try await repository.store.list(layout.etcd()).isEmpty {

@@ -21,8 +21,7 @@ package enum KopsConventions {
             try await !repository.hasSpec(name)
         else { return declaration }
         // A cluster that has lost its spec is not new.
-        let generations = try await repository.store.list(ClusterLayout(clusterName: name).generations())
-        guard generations.isEmpty else {
+        guard try await !repository.store.hasGenerations(of: ClusterLayout(clusterName: name)) else {
             let bytes = try await unlessDamaged {
                 try await repository.standing(of: name).generation?.object(named: "spec/cluster.json")
             }

@@ -26,7 +26,7 @@ struct RollbackAudit {
         let read = repository.authenticated.witness.stamps.filter { $0.key.parts[0] == cluster.name }
         let doubtful = try witnessed(besides: before).filter { read[$0] ?? -1 < $1.stamp }
         // Read again, since they may have changed during this check, or not have been part of it.
-        let found = try await repository.store.read(doubtful.map(\.0))
+        let found = try await repository.live.store.read(doubtful.map(\.0))
         var findings: [StoreKey: String] = [:]
         var next = Sightings()
         for (key, stamp) in read where isWorthKeeping(key) { next.note(seen(stamp, at: key), at: key) }

@@ -17,7 +17,7 @@ enum StoreFaults {
         let layout = ClusterLayout(clusterName: cluster)
         let isPublished = try await unchecked.checking("the list of generations") {
             if try await repository.store.read(layout.trust()) != nil { return true }
-            return try await !repository.store.list(layout.generations()).isEmpty
+            return try await repository.store.hasGenerations(of: layout)
         }
         guard isPublished != false else { return [] }
         let standing = try await unchecked.checking("the objects of the current generation") {

@@ -34,6 +34,7 @@ extension ValidationReport {
         var watch = ChangeWatch()
         let limit = wait ?? .zero
         var (progress, successes) = (WaitProgress(), 0)
+        var repository = repository
         while true {
             let observation = try await ClusterObservation.take(
                 of: cluster,
@@ -51,6 +52,7 @@ extension ValidationReport {
             if report.isValid, successes < count {
                 note("valid \(successes) of \(count) times")
                 try await world.clock.sleep(for: interval)
+                repository = try await repository.renewed()
                 continue
             }
             // The pods of a change that has been stopped would look like something that may improve.
@@ -70,6 +72,7 @@ extension ValidationReport {
             }
             for line in progress.lines(about: report.problems, at: elapsed()) { note(line) }
             try await world.clock.sleep(for: min(interval, left))
+            repository = try await repository.renewed()
         }
     }
 

@@ -219,6 +219,11 @@ public struct ClusterLayout: Sendable, Equatable {
 }
 
 extension StateStore {
+    /// Whether anything of a cluster has been published, or was about to be.
+    package func hasGenerations(of layout: ClusterLayout) async throws -> Bool {
+        try await children(of: layout.generations()) != StoreChildren()
+    }
+
     /// The objects of a cluster, without those of ``ClusterLayout/jobs()``, which never show that it exists.
     package func contents(of layout: ClusterLayout) async throws -> [StoreKey] {
         let jobs = try layout.jobs().parts

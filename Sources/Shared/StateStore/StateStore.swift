@@ -9,6 +9,8 @@ public protocol StateStore: Sendable {
     func read(_ key: StoreKey) async throws -> StoredObject?
     /// The keys below a prefix, sorted, at any depth.
     func list(_ prefix: StoreKey) async throws -> [StoreKey]
+    /// What is directly below a prefix, however much is further down.
+    func children(of prefix: StoreKey) async throws -> StoreChildren
     /// Writes an object atomically if the condition holds.
     ///
     /// - Returns: The new version.

@@ -116,6 +116,10 @@ public struct StoreContract: Sendable {
         }
         let all = try await store.list(StoreKey(parts: [])).map(\.description)
         try expect(all == keys.sorted(), "listing everything returned \(all)")
+        for (parts, objects, folders) in [([], ["q"], ["p", "pp"]), (["p"], ["z"], ["a", "m"]), (["q"], [], [])] {
+            let found = try await store.children(of: StoreKey(parts: parts))
+            try expect(found.objects == Set(objects) && found.folders == Set(folders), "\(parts) has \(found)")
+        }
     }
 
     private func removing() async throws {
@@ -159,5 +163,7 @@ public struct StoreContract: Sendable {
         }
         let found = try await store.list(StoreKey("odd"))
         try expect(found == keys.sorted(), "listing returned \(found)")
+        let children = try await store.children(of: StoreKey("odd"))
+        try expect(children.objects == Set(names), "the children are \(children)")
     }
 }

@@ -72,7 +72,9 @@ struct UpdateClusterCommand: ContextCommand {
         if kubeconfig.kubeconfig != nil, !isWritten {
             context.console.note("warning: --kubeconfig has no effect without --admin, --user or --create-kube-config")
         }
-        guard yes else { return try await preview(request(for: name, in: repository, context), context) }
+        guard yes else {
+            return try await preview(request(for: name, in: repository.snapshot(of: name), context), context)
+        }
         try await ToolboxStore.Refresh.applyToOwnMachine(in: context)
         let request = try await context.planning(for: name, in: repository, isUrgent: urgency.urgent) { lease in
             let request = try await self.request(for: name, in: repository, context).with {

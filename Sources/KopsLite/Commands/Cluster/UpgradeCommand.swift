@@ -48,7 +48,7 @@ struct UpgradeClusterCommand: ContextCommand {
     func run(in context: CommandContext) async throws {
         let destination = try to.map { try UpgradeTarget($0, of: "--to") }
         let release = try kubernetesVersion.map { try UpgradeTarget($0, of: "--kubernetes-version") }
-        let repository = try target.repository(in: context)
+        let repository = yes ? try target.repository(in: context) : try await target.snapshot(in: context)
         let name = try target.name(in: context)
 
         var upgrade = try await ClusterUpgrade(

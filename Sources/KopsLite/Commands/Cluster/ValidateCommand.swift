@@ -54,14 +54,16 @@ struct ValidateClusterCommand: ContextCommand {
         let context = try api.applied(to: context, kubeconfig: deep.deep ? nil : deep.kubeconfig)
         let repository = try state.repository(in: context)
         let name = try nameOption.resolve(clusterName, in: context)
-        let cluster = try await ClusterResolver(in: repository).resolvedDespiteLostGroups(name)
+        // A snapshot would keep every backup in memory.
+        let view = wholeStore ? repository : try await repository.snapshot(of: name)
+        let cluster = try await ClusterResolver(in: view).resolvedDespiteLostGroups(name)
         if output == .table {
             context.console.line("Validating cluster \(cluster.name)")
             context.console.line()
         }
         var report = try await ValidationReport.validating(
             cluster,
-            in: repository,
+            in: view,
             world: context.world,
             wait: wait?.duration,
             count: count,
@@ -71,7 +73,7 @@ struct ValidateClusterCommand: ContextCommand {
             judgesPolicies: true,
             note: context.console.note
         )
-        report = await RevertAdvice(for: name, in: repository, context.world).checked(report)
+        report = await RevertAdvice(for: name, in: wait == nil ? view : repository, context.world).checked(report)
         if let options = deep.traffic(for: cluster) {
             let (checks, signal) = await Interruption.cancelling {
                 await TrafficCheck.all(

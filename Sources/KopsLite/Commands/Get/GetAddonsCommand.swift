@@ -15,7 +15,7 @@ struct GetAddons: ContextCommand {
     var output: OutputFormat = .table
 
     func run(in context: CommandContext) async throws {
-        let repository = try target.repository(in: context)
+        let repository = try await target.snapshot(in: context)
         let cluster = try await ClusterResolver(in: repository).resolvedToInspect(
             try target.name(in: context)
         )

@@ -37,7 +37,7 @@ struct GetAssets: ContextCommand {
     }
 
     func run(in context: CommandContext) async throws {
-        let (repository, console) = (try target.repository(in: context), context.console)
+        let (repository, console) = (try await target.snapshot(in: context), context.console)
         let cluster = try await ClusterResolver(in: repository).resolvedToInspect(try target.name(in: context))
         let hasRegistry = ImageRewrite(cluster.cluster.spec) != nil
         if copy, to == nil, cluster.cluster.spec.assets?.containerRegistry == nil {

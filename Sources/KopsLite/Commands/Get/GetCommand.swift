@@ -46,8 +46,8 @@ struct GetClusters: ContextCommand {
         let names = names.isEmpty && !chosen.isEmpty ? [chosen] : names
         if all.isEmpty, !shape.list {
             // A store from which the cluster has moved says where it is.
-            let files = try await repository.store.list(StoreKey(parts: [])).filter { $0.parts.count == 1 }
-            for name in files.map(\.description) where DNSName.isClusterName(name) && !name.hasSuffix(".json") {
+            let files = try await repository.store.children(of: StoreKey(parts: [])).objects
+            for name in files.sorted() where DNSName.isClusterName(name) && !name.hasSuffix(".json") {
                 do { _ = try await repository.cluster(name) } catch StoreError.corrupt {}
             }
             throw repository.noClusters().lacking("cluster", names.first)

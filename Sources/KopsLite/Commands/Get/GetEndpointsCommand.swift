@@ -18,10 +18,9 @@ struct GetEndpoints: ContextCommand {
     @Option(name: [.short, .long], help: "table, yaml or json.") var output: OutputFormat = .table
 
     func run(in context: CommandContext) async throws {
-        let repository = try state.repository(in: context)
-        let cluster = try await ClusterResolver(in: repository).resolvedToInspect(
-            try nameOption.resolve(clusterName, in: context)
-        )
+        let name = try nameOption.resolve(clusterName, in: context)
+        let repository = try await state.repository(in: context).snapshot(of: name)
+        let cluster = try await ClusterResolver(in: repository).resolvedToInspect(name)
         let rows = try await CarrierSurvey(of: cluster, in: repository, context.world).rows
         guard !rows.isEmpty else {
             throw CommandFailure(

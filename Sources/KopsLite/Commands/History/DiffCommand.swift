@@ -27,7 +27,8 @@ struct DiffCommand: ContextCommand {
         _ = try await repository.existing(name)
         let history = try await repository.generations(of: name).history()
         let (from, to) = try sides(of: history, name)
-        let lines = try await ObjectDifference(from: from.objects(unlike: to), to: to.objects(unlike: from)).lines()
+        async let (before, after) = (from.objects(unlike: to), to.objects(unlike: from))
+        let lines = try await ObjectDifference(from: before, to: after).lines()
         context.console.line("Differences between generation \(from.number) and generation \(to.number) of \(name):")
         guard !lines.isEmpty else { return context.console.line("none") }
         for line in lines { context.console.line(line) }

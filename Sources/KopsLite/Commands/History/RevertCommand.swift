@@ -28,8 +28,9 @@ struct RevertCommand: PlanningCommand {
     @OptionGroup var detail: DetailOption
 
     func run(in context: CommandContext) async throws {
-        let repository = try state.repository(in: context)
+        let stored = try state.repository(in: context)
         let name = try nameOption.resolve(nil, in: context)
+        let repository = yes ? stored : try await stored.snapshot(of: name)
         var options = UpdateOptions()
         options.leavesMachines = scope.leavesMachines
         rollback.apply(to: &options)

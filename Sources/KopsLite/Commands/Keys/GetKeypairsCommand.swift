@@ -32,10 +32,9 @@ struct GetKeypairs: ContextCommand {
                 remedy: "existing keysets: \(KeysetChange.names.joined(separator: ", "))"
             )
         }
-        let repository = try state.repository(in: context)
-        let cluster = try await ClusterResolver(in: repository).resolvedToInspect(
-            try nameOption.resolve(clusterName, in: context)
-        )
+        let name = try nameOption.resolve(clusterName, in: context)
+        let repository = try await state.repository(in: context).snapshot(of: name)
+        let cluster = try await ClusterResolver(in: repository).resolvedToInspect(name)
         let secrets = try await repository.secrets(of: cluster.name)
         if context.dialect == .kops || output != .table {
             var pairs: [KopsKeypair] = []

@@ -50,10 +50,13 @@ package struct PublishedAddons: Sendable, Equatable {
 extension PublishedAddons {
     /// Reads and verifies those of a generation.
     package init(of generation: Generation) async throws {
-        for name in generation.manifest.objects.keys {
-            if name == AddonIndex.objectName { index = try AddonIndex(json: await generation.object(named: name)) }
-            guard let key = AddonIndex.key(of: name), Addon.Origin.split(key).origin != .builtIn else { continue }
-            manifests[key] = try await generation.object(named: name)
+        func key(of name: String) -> String? {
+            AddonIndex.key(of: name).flatMap { Addon.Origin.split($0).origin == .builtIn ? nil : $0 }
+        }
+        for (name, bytes) in try await generation.objects(where: { $0 == AddonIndex.objectName || key(of: $0) != nil })
+        {
+            if name == AddonIndex.objectName { index = try AddonIndex(json: bytes) }
+            if let key = key(of: name) { manifests[key] = bytes }
         }
     }
 

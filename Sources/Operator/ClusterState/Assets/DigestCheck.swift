@@ -86,10 +86,16 @@ package struct DigestCheck {
 
     /// The downloads of the generations in which they can be verified, newest first.
     private func locks(in generations: () async throws -> [Generation]) async throws -> [[AssetLock.Entry]] {
+        var seen: Set<String?> = []
         var locks: [[AssetLock.Entry]] = []
+        // Most generations have the same lock as their neighbours.
         for generation in try await unlessDamaged(generations) ?? [] {
-            let bytes = try await unlessDamaged { try await generation.object(named: AssetLock.objectName) }
-            if let bytes { locks.append(try JSONDecoder().decode(AssetLock.self, from: Data(bytes)).assets) }
+            let digest = generation.manifest.objects[AssetLock.objectName]
+            guard !seen.contains(digest),
+                let bytes = try await unlessDamaged({ try await generation.object(named: AssetLock.objectName) })
+            else { continue }
+            seen.insert(digest)
+            locks.append(try JSONDecoder().decode(AssetLock.self, from: Data(bytes)).assets)
         }
         return locks
     }

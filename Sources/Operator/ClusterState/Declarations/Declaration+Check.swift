@@ -37,7 +37,7 @@ extension Declaration {
     /// Whether a cluster that has never been published still lacks the groups of a role.
     private func awaitsRoles(_ check: ClusterCheck, in repository: ClusterRepository) async throws -> Bool {
         guard !check.groups.isEmpty, !check.missingRoles.isEmpty else { return false }
-        return try await repository.store.list(ClusterLayout(clusterName: clusterName).generations()).isEmpty
+        return try await !repository.store.hasGenerations(of: ClusterLayout(clusterName: clusterName))
     }
 
     private func clusterCheck(

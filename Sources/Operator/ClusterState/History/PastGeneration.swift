@@ -37,11 +37,9 @@ package struct PastGeneration: Sendable {
     /// - Throws: ``CommandFailure`` if it contains no specs; ``GenerationError``, ``StoreError``.
     package init(_ generation: Generation) async throws {
         number = generation.number
-        var declared: [String: [UInt8]] = [:]
-        for name in generation.manifest.objects.keys where name.hasPrefix("spec/") {
-            declared[name] = try await generation.object(named: name)
-        }
-        guard !declared.isEmpty, generation.manifest.objects[AssetLock.objectName] != nil else {
+        let objects = try await generation.objects { $0.hasPrefix("spec/") || $0 == AssetLock.objectName }
+        let declared = objects.filter { $0.key != AssetLock.objectName }
+        guard !declared.isEmpty, let bytes = objects[AssetLock.objectName] else {
             throw CommandFailure(
                 "generation \(generation.number) does not contain the cluster's specs",
                 remedy: "choose a later one: kopslite log \(generation.manifest.cluster)"
@@ -50,7 +48,6 @@ package struct PastGeneration: Sendable {
         self.declared = declared
         addons = try await PublishedAddons(of: generation)
         defaults = try await generation.controlPlane().map { PublishedDefaults(in: $0) }
-        let bytes = try await generation.object(named: AssetLock.objectName)
         lock = try JSONDecoder().decode(AssetLock.self, from: Data(bytes))
         // nodeup does the work of the image that earlier releases had for the bridge network.
         lock.assets.removeAll { $0.name == "pod-network" }
@@ -102,15 +99,21 @@ package struct PastGeneration: Sendable {
             guard let published else { continue }
             discarded += ObjectDifference(from: [name: published], to: [name: object.bytes]).lines()
         }
+        let later = today.filter { declared[$0.key] == nil && !Self.isPublished($0.key, $0.value, in: history) }
+        let rehearsal = Rehearsal(beside: repository)
+        // Trying them one by one takes a time that grows with the square of their number.
+        let allFit =
+            if later.count > 1 {
+                await rehearsal.isValid(declared.merging(later.map { ($0.key, $0.value.bytes) }) { $1 }, of: cluster)
+            } else { false }
         for (name, object) in today where declared[name] == nil {
             if Self.isPublished(name, object, in: history) {
                 obsolete.insert(name)
                 continue
             }
             together[name] = object.bytes
-            if !object.isRejected, !known.hasNewer(than: object, at: "\(cluster)/\(name)"),
-                await Rehearsal(beside: repository).isValid(together, of: cluster)
-            {
+            let fits = allFit ? true : await rehearsal.isValid(together, of: cluster)
+            if fits, !object.isRejected, !known.hasNewer(than: object, at: "\(cluster)/\(name)") {
                 if object.writtenAfter == history.first?.number { drafts[name] = object.version }
                 continue
             }

@@ -5,6 +5,7 @@ package import StateStore
 /// What this operator's machine knows about a cluster, whatever the store says now.
 extension ClusterRepository {
     func memory(of cluster: String) async throws -> OperatorFiles.Memory {
+        if let snapshotStore, snapshotStore.cluster == cluster { return snapshotStore.known.memory }
         let location = keyringPlace(of: cluster)
         guard let own = location.own, let keyring = try await location.available() else { return .init() }
         return try own.memory(for: keyring)

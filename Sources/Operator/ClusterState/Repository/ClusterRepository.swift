@@ -46,9 +46,14 @@ package struct ClusterRepository: Sendable {
 
     /// The names of all clusters, sorted; a cluster exists once its own object does, and as long as its head does.
     package func names() async throws -> [String] {
-        let signs = [["spec", "cluster.json"], ["head"]]
-        let keys = try await store.list(StoreKey(parts: [])).filter { signs.contains(Array($0.parts.dropFirst())) }
-        return Set(keys.map { $0.parts[0] }).sorted()
+        let folders = try await store.children(of: StoreKey(parts: [])).folders.sorted()
+        return try await folders.concurrentMap(width: store.width) { name -> String? in
+            let top = try await store.children(of: StoreKey(parts: [name]))
+            if top.objects.contains("head") { return name }
+            guard top.folders.contains("spec") else { return nil }
+            let specs = try await store.children(of: StoreKey(parts: [name, "spec"]))
+            return specs.objects.contains("cluster.json") ? name : nil
+        }.compactMap(\.self)
     }
 
     /// A cluster's spec as it was written; `nil` if there is none.

@@ -32,8 +32,9 @@ package struct CurrentConfiguration: Sendable {
             return
         }
         var (nodes, sources) = ([String: NodeConfig](), [String: Int]())
-        for name in current.manifest.objects.keys where name.hasPrefix("nodes/") {
-            guard let (config, source) = try await Self.node(name, in: current, reader) else { continue }
+        let found = try await current.manifest.objects.keys.filter { $0.hasPrefix("nodes/") }
+            .concurrentMap(width: repository.store.width) { try await Self.node($0, in: current, reader) }
+        for case (let config, let source)? in found {
             (nodes[config.instanceGroup], sources[config.instanceGroup]) = (config, source)
         }
         self.init(number: current.number, nodes: nodes, sources: sources)

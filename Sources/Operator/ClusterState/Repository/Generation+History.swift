@@ -6,12 +6,11 @@ extension Generation {
     ///
     /// The cluster's spec is always among them, since it says what a difference has to hide.
     package func objects(unlike other: Generation) async throws -> [String: [UInt8]] {
-        var objects: [String: [UInt8]] = [:]
-        for (name, digest) in manifest.objects
-        where other.manifest.objects[name] != digest || name == "spec/cluster.json" {
-            objects[name] = other.manifest.objects[name] == nil ? [] : try await object(named: name)
+        let theirs = other.manifest.objects
+        let changed = try await objects { name in
+            theirs[name].map { $0 != manifest.objects[name] || name == "spec/cluster.json" } ?? false
         }
-        return objects
+        return manifest.objects.filter { theirs[$0.key] == nil }.mapValues { _ in [] }.merging(changed) { $1 }
     }
 }
 

@@ -55,7 +55,7 @@ package struct OperatorFiles: Sendable {
     }
 
     /// What has been seen of a store, by which old copies are recognized.
-    package struct Memory: Codable, Equatable {
+    package struct Memory: Codable, Equatable, Sendable {
         /// The newest generation that was verified.
         var newest: GenerationManifest?
         /// The digests of the sealed objects that were replaced or deleted from this machine.

@@ -39,6 +39,11 @@ package actor OperatorKeys: AuthenticationKeys {
         self.keyringFile = keyringFile
     }
 
+    /// Finds the same keys through another view of the store.
+    nonisolated func over(_ view: any StateStore) -> OperatorKeys {
+        OperatorKeys(store: view, providers: providers, keyringFile: keyringFile, directory: directory, shared: shared)
+    }
+
     nonisolated func location(of cluster: String) -> KeyringLocation {
         KeyringLocation(
             file: keyringFile,

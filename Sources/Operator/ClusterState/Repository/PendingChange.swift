@@ -168,7 +168,7 @@ package final class PendingChange {
 
     private func undoIfDeleted(_ keys: [StoreKey]) async throws {
         let store = repository.authenticated.base
-        guard try await store.read(layout.cluster()) == nil, try await store.list(layout.generations()).isEmpty else {
+        guard try await store.read(layout.cluster()) == nil, try await !store.hasGenerations(of: layout) else {
             return
         }
         for key in try keys + keys.map(RaceNote.key(about:)) + [key].compactMap(\.self) {

@@ -14,6 +14,7 @@ actor PinnedStore: StateStore {
     private var objects: [StoreKey: StoredObject?] = [:]
     /// By folder.
     private var listings: [StoreKey: Set<StoreKey>] = [:]
+    private var generations: StoreChildren?
 
     init(_ base: any StateStore, cluster: String) {
         self.base = base
@@ -37,12 +38,24 @@ actor PinnedStore: StateStore {
     /// Among specs and secrets, exactly those that can be read.
     func list(_ prefix: StoreKey) async throws -> [StoreKey] {
         // Nothing is published through a view, and later generations do not belong to its head.
-        if prefix.parts == [cluster, "generations"] { return try await firstListing(of: prefix).sorted() }
+        if prefix.parts == [cluster, "generations"] {
+            return generations == StoreChildren() ? [] : try await firstListing(of: prefix).sorted()
+        }
         guard let listed = try await listing(around: prefix) else { return try await base.list(prefix) }
         let keys = Array(listed.union(objects.keys)).filter { $0 != prefix && $0.parts.starts(with: prefix.parts) }
         // Reading what is not pinned would say nothing about the next read.
         let readable = try await read(keys.filter { isPinned($0) })
         return keys.filter { !isPinned($0) || readable[$0] != nil }.sorted()
+    }
+
+    func children(of prefix: StoreKey) async throws -> StoreChildren {
+        guard prefix.parts == [cluster, "generations"], generations != nil || listings[prefix] == nil else {
+            return StoreChildren(of: prefix, among: try await list(prefix))
+        }
+        if let generations { return generations }
+        let found = try await base.children(of: prefix)
+        generations = generations ?? found
+        return generations ?? found
     }
 
     /// The view shows what it has written, or after a conflict what somebody else has.

@@ -30,10 +30,11 @@ struct PublishedNodeConfigs {
 
     private func newestFirst() async throws -> [StoreKey] {
         let prefix = try layout.generations()
-        let nodes = try await store.list(prefix).filter {
-            $0.parts.dropFirst(prefix.parts.count + 1).starts(with: ["objects", "nodes"])
+        let folders = try await store.children(of: prefix).folders.sorted { Int($0) ?? 0 > Int($1) ?? 0 }
+        // The pages of one long listing could only be read one after the other.
+        let listings = try await folders.concurrentMap(width: store.width) { [store] in
+            try await store.list(StoreKey(parts: prefix.parts + [$0, "objects", "nodes"]))
         }
-        func number(of key: StoreKey) -> Int { Int(key.parts[prefix.parts.count]) ?? 0 }
-        return nodes.sorted { number(of: $0) > number(of: $1) }
+        return listings.flatMap(\.self)
     }
 }

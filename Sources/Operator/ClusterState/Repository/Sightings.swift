@@ -3,9 +3,9 @@ package import Foundation
 package import StateStore
 
 /// The versions of a cluster's objects that an operator's machine has written or seen, which the store cannot take back.
-package struct Sightings: Codable, Equatable {
+package struct Sightings: Codable, Equatable, Sendable {
     /// The newest known version of one object.
-    package struct Sighting: Codable, Equatable {
+    package struct Sighting: Codable, Equatable, Sendable {
         /// See `StoreWitness`.
         package var stamp: Int
         /// The generation that was current when it was last there.
@@ -56,6 +56,7 @@ package struct Sightings: Codable, Equatable {
 
 extension ClusterRepository {
     package func sightings(of cluster: String) async throws -> Sightings {
+        if let snapshotStore, snapshotStore.cluster == cluster { return snapshotStore.known.sightings }
         let location = keyringPlace(of: cluster)
         guard let own = location.own, let keyring = try await location.available() else { return Sightings() }
         return try own.sightings(for: keyring)

@@ -16,12 +16,11 @@ package struct DriftBoard: Sendable, Equatable {
     /// Reads all reports, skipping those that are deleted meanwhile.
     package static func read(of cluster: String, in store: any StateStore) async throws -> DriftBoard {
         var board = DriftBoard()
-        for key in try await store.list(ClusterLayout(clusterName: cluster).statuses()) {
-            guard key.parts.count == 4, MachineReport.isPlace(key), let machine = key.parts.dropLast().last else {
-                continue
-            }
-            board.machines.insert(machine)
-            guard key.parts.last == name, let object = try await store.read(key) else { continue }
+        let keys = try await store.list(ClusterLayout(clusterName: cluster).statuses())
+            .filter { $0.parts.count == 4 && MachineReport.isPlace($0) }
+        board.machines = Set(keys.map { $0.parts[2] })
+        for (key, object) in try await store.read(keys.filter { $0.parts.last == name }) {
+            let machine = key.parts[2]
             if let report = MachineReport.drift(in: object, of: machine) {
                 board.reports[machine] = report
             } else {

@@ -1,5 +1,6 @@
-// SPDX-License-Identifier: Apache-2.0
 package import ClusterAPI
+// SPDX-License-Identifier: Apache-2.0
+import Core
 package import FoundationEssentials
 package import StateStore
 
@@ -32,12 +33,27 @@ package struct StatusBoard: Sendable, Equatable {
         let keys = try await store.list(machine.map(layout.statuses(on:)) ?? layout.statuses())
             .filter { $0.parts.last?.hasSuffix(".json") == true && $0.parts.last != DriftBoard.name }
             .filter(MachineReport.isPlace)
-        let batch = try await ReportBatch.read(keys, in: store, withSpans: withSpans, isPartial: isPartial)
+        let readings = try await keys.concurrentMap(width: store.width) {
+            try await ReportReading($0, in: store, withSpans: withSpans, isPartial: isPartial)
+        }
+        var (reports, damaged, outages) = ([AgentStatus](), [String](), [String: StoreError]())
+        var refusal: StoreRefusal?
+        for (key, reading) in zip(keys, readings) {
+            switch reading {
+            case .report(let report): reports.append(report)
+            case .deleted: break
+            case .damaged: damaged.append(key.description)
+            case .refused(let reason):
+                refusal = reason
+                damaged.append(key.description)
+            case .unread(let error): outages[key.description] = error
+            }
+        }
         // If no report can be read, the reader's own access is the likelier cause.
-        if let refusal = batch.refusal, batch.reports.isEmpty { throw StoreError.refused(refusal) }
-        let reports = batch.reports.sorted { ($0.instance, $0.agent) < ($1.instance, $1.agent) }
-        var board = StatusBoard(reports: reports, damaged: batch.damaged)
-        board.outages = batch.outages
+        if let refusal, reports.isEmpty { throw StoreError.refused(refusal) }
+        reports.sort { ($0.instance, $0.agent) < ($1.instance, $1.agent) }
+        var board = StatusBoard(reports: reports, damaged: damaged)
+        board.outages = outages
         return board
     }
 
@@ -77,73 +93,24 @@ package struct StatusBoard: Sendable, Equatable {
     }
 }
 
-/// What some keys of a ``StatusBoard`` hold, in their order.
-private struct ReportBatch: Sendable {
-    var reports: [AgentStatus] = []
-    var damaged: [String] = []
-    var outages: [String: StoreError] = [:]
-    /// The last refusal of the store.
-    var refusal: StoreRefusal?
+/// What one key of a ``StatusBoard`` holds.
+private enum ReportReading: Sendable {
+    case report(AgentStatus)
+    case deleted, damaged
+    /// A worker can archive its report, or encrypt it with a key of its own.
+    case refused(StoreRefusal)
+    case unread(StoreError)
 
-    /// How many reports are read at once, at most.
-    private static let width = 16
-    /// Up to this many reports are read one after the other.
-    private static let least = 32
-
-    /// Reads, verifies and decodes reports, those of a large cluster in several batches at once.
-    static func read(
-        _ keys: [StoreKey],
-        in store: any StateStore,
-        withSpans: Bool,
-        isPartial: Bool
-    ) async throws -> ReportBatch {
-        guard keys.count > least else { return try await readInOrder(keys, in: store, withSpans, isPartial) }
-        let size = max(least, (keys.count + width - 1) / width)
-        return try await withThrowingTaskGroup(of: (Int, ReportBatch).self, returning: ReportBatch.self) { group in
-            for first in stride(from: 0, to: keys.count, by: size) {
-                let share = Array(keys[first...].prefix(size))
-                group.addTask {
-                    (first, try await ReportBatch.readInOrder(share, in: store, withSpans, isPartial))
-                }
-            }
-            var batches: [(Int, ReportBatch)] = []
-            while let batch = try await group.next() { batches.append(batch) }
-            var all = ReportBatch()
-            for (_, batch) in batches.sorted(by: { $0.0 < $1.0 }) {
-                all.reports += batch.reports
-                all.damaged += batch.damaged
-                all.outages.merge(batch.outages) { $1 }
-                all.refusal = batch.refusal ?? all.refusal
-            }
-            return all
+    init(_ key: StoreKey, in store: any StateStore, withSpans: Bool, isPartial: Bool) async throws {
+        do {
+            let object = try await store.read(key)
+            self =
+                object.map { MachineReport.status(in: $0, at: key, withSpans: withSpans).map(Self.report) ?? .damaged }
+                ?? .deleted
+        } catch StoreError.refused(let reason) {
+            self = .refused(reason)
+        } catch let error as StoreError where isPartial {
+            self = .unread(error)
         }
-    }
-
-    private static func readInOrder(
-        _ keys: [StoreKey],
-        in store: any StateStore,
-        _ withSpans: Bool,
-        _ isPartial: Bool
-    ) async throws -> ReportBatch {
-        var batch = ReportBatch()
-        for key in keys {
-            let found: StoredObject?
-            do { found = try await store.read(key) } catch StoreError.refused(let reason) {
-                // A worker can archive its report, or encrypt it with a key of its own.
-                batch.refusal = reason
-                batch.damaged.append(key.description)
-                continue
-            } catch let error as StoreError where isPartial {
-                batch.outages[key.description] = error
-                continue
-            }
-            guard let object = found else { continue }
-            if let report = MachineReport.status(in: object, at: key, withSpans: withSpans) {
-                batch.reports.append(report)
-            } else {
-                batch.damaged.append(key.description)
-            }
-        }
-        return batch
     }
 }

@@ -51,17 +51,26 @@ public struct GCSStore: StateStore {
 
     /// The keys below a prefix, sorted, at any depth.
     public func list(_ prefix: StoreKey) async throws -> [StoreKey] {
-        let start = (location.prefix + prefix.parts).map { $0 + "/" }.joined()
-        var keys: [StoreKey] = []
+        try await names(after: start(of: prefix), isShallow: false)
+            .compactMap { StoreKey(objectName: $0, below: location.prefix) }.sorted()
+    }
+
+    /// What is directly below a prefix.
+    public func children(of prefix: StoreKey) async throws -> StoreChildren {
+        StoreChildren(names: try await names(after: start(of: prefix), isShallow: true), after: start(of: prefix))
+    }
+
+    private func start(of prefix: StoreKey) -> String { (location.prefix + prefix.parts).map { $0 + "/" }.joined() }
+
+    private func names(after start: String, isShallow: Bool) async throws -> [String] {
+        var names: [String] = []
         var token: String?
         repeat {
-            let page = try await page(start, token)
-            for item in page.items ?? [] {
-                if let key = StoreKey(objectName: item.name, below: location.prefix) { keys.append(key) }
-            }
+            let page = try await page(start, token, isShallow: isShallow)
+            names += (page.items ?? []).map(\.name) + (page.prefixes ?? [])
             token = page.nextPageToken
         } while token != nil
-        return keys.sorted()
+        return names
     }
 
     private struct Page: Decodable, Sendable {
@@ -69,12 +78,14 @@ public struct GCSStore: StateStore {
         /// All that an empty page has.
         let kind: String
         let items: [Item]?
+        let prefixes: [String]?
         let nextPageToken: String?
     }
 
-    private func page(_ prefix: String, _ token: String?) async throws -> Page {
+    private func page(_ prefix: String, _ token: String?, isShallow: Bool) async throws -> Page {
         var address =
-            "\(location.bucketURL)/o?fields=kind,items(name),nextPageToken&prefix=\(PercentEncoding.encode(prefix))"
+            "\(location.bucketURL)/o?fields=kind,items(name),prefixes,nextPageToken&prefix=\(PercentEncoding.encode(prefix))"
+        if isShallow { address += "&delimiter=%2F" }
         if let token { address += "&pageToken=\(PercentEncoding.encode(token))" }
         return try await retries.run { _ in
             try await outcome("GET", address, permission: "storage.objects.list below \(prefix)") { response in

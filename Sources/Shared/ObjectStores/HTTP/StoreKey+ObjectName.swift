@@ -11,3 +11,17 @@ extension StoreKey {
         self = key
     }
 }
+
+extension StoreChildren {
+    /// From the names in a bucket's listing with a delimiter, in which those of folders end in a slash.
+    init(names: [String], after start: String) {
+        self.init()
+        for name in names where name.utf8.starts(with: start.utf8) {
+            let rest = name.utf8.dropFirst(start.utf8.count)
+            let isFolder = rest.last == UInt8(ascii: "/")
+            let part = String(decoding: rest.dropLast(isFolder ? 1 : 0), as: UTF8.self)
+            guard (try? StoreKey(parts: [part])) != nil else { continue }
+            if isFolder { folders.insert(part) } else { objects.insert(part) }
+        }
+    }
+}

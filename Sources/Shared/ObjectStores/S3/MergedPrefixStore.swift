@@ -36,6 +36,11 @@ package actor MergedPrefixStore: LargeObjectReading {
         return found.keys.filter { $0 != prefix && $0.parts.starts(with: prefix.parts) }.sorted()
     }
 
+    package func children(of prefix: StoreKey) async throws -> StoreChildren {
+        guard prefix.isAmongInstances else { return try await base.children(of: prefix) }
+        return StoreChildren(of: prefix, among: try await list(prefix))
+    }
+
     /// Replaces an object where it has been seen, and never lists: most machines may not.
     @discardableResult
     package func write(_ bytes: [UInt8], to key: StoreKey, when condition: WriteCondition) async throws -> ObjectVersion

@@ -80,24 +80,40 @@ public struct S3Store: StateStore {
 
     /// The keys below a prefix, sorted, at any depth.
     public func list(_ prefix: StoreKey) async throws -> [StoreKey] {
-        let start = (location.prefix + prefix.parts).map { $0 + "/" }.joined()
-        var keys: [StoreKey] = []
+        try await names(after: start(of: prefix), isShallow: false)
+            .compactMap { StoreKey(objectName: $0, below: location.prefix) }.sorted()
+    }
+
+    /// What is directly below a prefix.
+    public func children(of prefix: StoreKey) async throws -> StoreChildren {
+        StoreChildren(names: try await names(after: start(of: prefix), isShallow: true), after: start(of: prefix))
+    }
+
+    private func start(of prefix: StoreKey) -> String { (location.prefix + prefix.parts).map { $0 + "/" }.joined() }
+
+    private func names(after start: String, isShallow: Bool) async throws -> [String] {
+        var names: [String] = []
         var token: String?
         repeat {
-            let page = try await page(start, token)
+            let page = try await page(start, token, isShallow: isShallow)
             for name in page.keys {
                 guard let name = Self.decoded(name) else {
                     throw StoreError.corrupt(key: start, reason: "the server returned an invalid name")
                 }
-                if let key = StoreKey(objectName: name, below: location.prefix) { keys.append(key) }
+                names.append(name)
             }
             token = page.next
         } while token != nil
-        return keys.sorted()
+        return names
     }
 
-    private func page(_ prefix: String, _ token: String?) async throws -> (keys: [String], next: String?) {
+    private func page(
+        _ prefix: String,
+        _ token: String?,
+        isShallow: Bool = false
+    ) async throws -> (keys: [String], next: String?) {
         var query = [(name: "list-type", value: "2"), ("encoding-type", "url")]
+        if isShallow { query.append(("delimiter", "/")) }
         if !prefix.isEmpty { query.append(("prefix", prefix)) }
         if let token { query.append(("continuation-token", token)) }
         return try await retries.run { _ in
@@ -107,7 +123,8 @@ public struct S3Store: StateStore {
                 else { return nil }
                 let next = list["IsTruncated"] == "true" ? list["NextContinuationToken"] : nil
                 guard list["IsTruncated"] == "false" || next?.isEmpty == false else { return nil }
-                return .done((list.all("Contents").compactMap { $0["Key"] }, next))
+                let folders = list.all("CommonPrefixes").compactMap { $0["Prefix"] }
+                return .done((list.all("Contents").compactMap { $0["Key"] } + folders, next))
             }
         }
     }

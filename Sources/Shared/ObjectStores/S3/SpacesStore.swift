@@ -36,6 +36,14 @@ struct SpacesStore: StateStore {
             .sorted()
     }
 
+    func children(of prefix: StoreKey) async throws -> StoreChildren {
+        guard prefix.parts.count < 2 else { return try await bucket(of: prefix).children(of: prefix) }
+        var children = try await state.children(of: prefix)
+        let others = StoreChildren(of: prefix, among: try await reports.list(prefix).filter(Self.isReport))
+        children.folders.formUnion(others.folders)
+        return children
+    }
+
     func write(_ bytes: [UInt8], to key: StoreKey, when condition: WriteCondition) async throws -> ObjectVersion {
         try await bucket(of: key).write(bytes, to: key, when: condition)
     }

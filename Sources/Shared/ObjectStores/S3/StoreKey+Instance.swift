@@ -7,11 +7,14 @@ import StateStore
 extension StoreKey {
     /// The prefix of all reports or all admissions, if this key is of one of them and of an EC2 instance.
     var instancesFolder: StoreKey? {
-        guard parts.count > 2, ["status", "admission"].contains(parts[1]),
+        guard parts.count > 2, isAmongInstances,
             EC2InstanceID.matches(String(parts[2].prefix { $0 != "." }))
         else { return nil }
         return try? StoreKey(parts: Array(parts.prefix(2)))
     }
+
+    /// Whether it is, or is in, a folder to which instances write.
+    var isAmongInstances: Bool { parts.count > 1 && ["status", "admission"].contains(parts[1]) }
 
     /// Where an instance with a role writes the object.
     func adding(roleID: String) throws -> StoreKey { try renamingMachine(to: "\(roleID):\(parts[2])") }

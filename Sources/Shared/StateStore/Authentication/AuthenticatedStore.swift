@@ -68,6 +68,9 @@ public struct AuthenticatedStore<Keys: AuthenticationKeys>: StateStore {
     /// See ``StateStore/list(_:)``.
     public func list(_ prefix: StoreKey) async throws -> [StoreKey] { try await base.list(prefix) }
 
+    /// See ``StateStore/children(of:)``.
+    public func children(of prefix: StoreKey) async throws -> StoreChildren { try await base.children(of: prefix) }
+
     /// See ``StateStore/remove(_:when:)``.
     public func remove(_ key: StoreKey, when condition: WriteCondition) async throws {
         try await WriteFence.check()

@@ -39,8 +39,13 @@ public struct Generation: Sendable {
     }
 
     /// All objects by name, verified.
-    public func objects() async throws -> [String: [UInt8]] {
-        let keys = try manifest.objects.keys.map { (name: $0, key: try layout.object($0, in: number)) }
+    public func objects() async throws -> [String: [UInt8]] { try await objects { _ in true } }
+
+    /// The objects with some of the names, verified.
+    package func objects(where isWanted: (String) -> Bool) async throws -> [String: [UInt8]] {
+        let keys = try manifest.objects.keys.filter(isWanted).sorted().map {
+            (name: $0, key: try layout.object($0, in: number))
+        }
         let found = try await store.read(keys.map(\.key))
         return try Dictionary(
             uniqueKeysWithValues: keys.map { name, key in

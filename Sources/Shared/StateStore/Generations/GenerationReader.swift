@@ -102,18 +102,32 @@ public struct GenerationReader: Sendable {
 
     /// The same as far as the predecessors can be read, with the error that has ended that.
     package func readableHistory(limit: Int) async throws -> (history: [Generation], error: (any Error)?) {
-        guard limit > 0, try await head() != nil else { return ([], nil) }
-        var history = [try await current()]
+        guard limit > 0, let head = try await head()?.head else { return ([], nil) }
+        var history = [try await generation(head.generation, manifest: head.manifest)]
         do {
-            let numbers = try await numbers()
-            while history.count < limit, let last = history.last, let parent = last.manifest.parent {
-                guard let generation = try await ancestor(parent, below: last.number, among: numbers) else { break }
-                history.append(generation)
+            var candidates = try await numbers().filter { $0 < head.generation }.sorted(by: >)[...]
+            while history.count < limit, history.last?.manifest.parent != nil, !candidates.isEmpty {
+                let batch = Array(candidates.prefix(min(limit - history.count, store.width)))
+                candidates.removeFirst(batch.count)
+                try await extend(&history, among: batch)
             }
         } catch {
             return (history, error)
         }
         return (history, nil)
+    }
+
+    /// Reads some manifests at once; a failed read counts only if the history gets as far as that.
+    private func extend(_ history: inout [Generation], among numbers: [Int]) async throws {
+        let objects = try await numbers.concurrentMap(width: store.width) {
+            number -> Result<StoredObject?, any Error> in
+            do { return .success(try await store.read(layout.manifest(number))) } catch { return .failure(error) }
+        }
+        for (number, object) in zip(numbers, objects) {
+            guard let parent = history.last?.manifest.parent else { return }
+            guard let object = try object.get(), object.bytes.sha256 == parent else { continue }
+            history.append(try generation(number, manifest: parent, in: object))
+        }
     }
 
     /// The history up to the first generation that is damaged.
@@ -128,38 +142,30 @@ public struct GenerationReader: Sendable {
     /// The generation before another one, for a machine, which may not list the store; `nil` if there is none.
     package func predecessor(of generation: Generation) async throws -> Generation? {
         guard let parent = generation.manifest.parent else { return nil }
-        return try await ancestor(
-            parent,
-            below: generation.number,
-            among: Set(max(1, generation.number - 20)..<generation.number)
-        )
+        // Interrupted publications leave numbers between a generation and its parent.
+        for number in (max(1, generation.number - 20)..<generation.number).reversed() {
+            guard let object = try await store.read(layout.manifest(number)), object.bytes.sha256 == parent else {
+                continue
+            }
+            return try self.generation(number, manifest: parent, in: object)
+        }
+        return nil
     }
 
     /// All used numbers, including those of generations that never came into force.
     func numbers() async throws -> Set<Int> {
-        let prefix = try layout.generations()
-        return Set(
-            try await store.list(prefix).compactMap { key in
-                key.parts.dropFirst(prefix.parts.count).first.flatMap { Int($0) }
-            }
-        )
-    }
-
-    /// Matches by digest, since interrupted publications leave numbers between a generation and its parent.
-    private func ancestor(_ digest: String, below number: Int, among numbers: Set<Int>) async throws -> Generation? {
-        for candidate in numbers.sorted(by: >) where candidate < number {
-            guard let object = try await store.read(layout.manifest(candidate)), object.bytes.sha256 == digest else {
-                continue
-            }
-            return try await generation(candidate, manifest: digest)
-        }
-        return nil
+        let children = try await store.children(of: layout.generations())
+        return Set(children.folders.union(children.objects).compactMap { Int($0) })
     }
 
     private func generation(_ number: Int, manifest digest: String) async throws -> Generation {
         guard let object = try await store.read(layout.manifest(number)) else {
             throw GenerationError.manifestMissing(cluster: layout.clusterName, generation: number)
         }
+        return try generation(number, manifest: digest, in: object)
+    }
+
+    private func generation(_ number: Int, manifest digest: String, in object: StoredObject) throws -> Generation {
         let found = object.bytes.sha256
         func mismatch(_ found: String) -> GenerationError {
             .manifestMismatch(

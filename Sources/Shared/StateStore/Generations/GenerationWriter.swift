@@ -65,11 +65,12 @@ public struct GenerationWriter: Sendable {
         let number = try await nextNumber(after: place.number)
         let objects = objects.sorted { $0.key < $1.key }
         do {
-            // In a fixed order: of two publishers with the same number, the first to conflict stops and the other
-            // continues.
-            for (name, bytes) in objects {
-                guard try StoreKey(name).description == name else { throw StoreError.badKey(name) }
-                try await store.write(bytes, to: layout.object(name, in: number), when: .absent)
+            // The first one alone, so that of two publishers with the same number one stops and the other continues.
+            for batch in [objects.prefix(1), objects.dropFirst()] {
+                _ = try await Array(batch).concurrentMap(width: store.width) { name, bytes in
+                    guard try StoreKey(name).description == name else { throw StoreError.badKey(name) }
+                    try await store.write(bytes, to: layout.object(name, in: number), when: .absent)
+                }
             }
             var list = GenerationManifest(
                 cluster: layout.clusterName,

@@ -62,20 +62,25 @@ public struct FileStore: StateStore {
 
     /// The keys below a prefix, sorted, at any depth.
     public func list(_ prefix: StoreKey) async throws -> [StoreKey] {
-        try await tracing("list", prefix) { try keys(below: prefix) }
+        try await tracing("list", prefix) { try keys(below: prefix, depth: .max).sorted() }
     }
 
-    private func keys(below prefix: StoreKey) throws -> [StoreKey] {
+    /// What is directly below a prefix.
+    public func children(of prefix: StoreKey) async throws -> StoreChildren {
+        try await tracing("list", prefix) { StoreChildren(of: prefix, among: try keys(below: prefix, depth: 1)) }
+    }
+
+    private func keys(below prefix: StoreKey, depth: Int) throws -> [StoreKey] {
         try reporting(prefix) {
             let root = try StoreDirectory(root: directory)
             guard let (last, before) = prefix.parts.last.map({ ($0, prefix.parts.dropLast()) }) else {
-                return try names(in: root, below: []).sorted()
+                return try names(in: root, below: [], depth: depth)
             }
             guard let parent = try root.descend(Array(before), create: false),
                 try parent.kind(of: last) == .directory,
                 let start = try parent.descend([last], create: false)
             else { return [] }
-            return try names(in: start, below: prefix.parts).sorted()
+            return try names(in: start, below: prefix.parts, depth: depth)
         }
     }
 
@@ -173,7 +178,7 @@ public struct FileStore: StateStore {
     private func isEmptyTree(_ name: String, in parent: borrowing StoreDirectory) throws -> Bool {
         guard try parent.kind(of: name) == .directory else { return false }
         guard let tree = try parent.step(name, create: false) else { return true }
-        return try names(in: tree, below: []).isEmpty
+        return try names(in: tree, below: [], depth: 0).isEmpty
     }
 
     private func stored(_ name: String, in parent: borrowing StoreDirectory, limit: Int = .max) throws -> StoredObject?
@@ -183,13 +188,17 @@ public struct FileStore: StateStore {
         return StoredObject(bytes: bytes, version: .digest(of: bytes))
     }
 
-    private func names(in start: borrowing StoreDirectory, below parts: [String]) throws -> [StoreKey] {
+    /// Beyond a depth, one key stands for all that a directory has.
+    private func names(in start: borrowing StoreDirectory, below parts: [String], depth: Int) throws -> [StoreKey] {
         var keys: [StoreKey] = []
         for name in try start.names() where !name.hasPrefix(StoreDirectory.temporaryPrefix) {
+            if depth <= 0, !keys.isEmpty { break }
             let path = parts + [name]
             guard let kind = try start.kind(of: name) else { continue }
             if kind == .directory {
-                if let next = try start.step(name, create: false) { keys += try names(in: next, below: path) }
+                if let next = try start.step(name, create: false) {
+                    keys += try names(in: next, below: path, depth: depth - 1)
+                }
             } else {
                 keys.append(try StoreKey(parts: path))
             }
