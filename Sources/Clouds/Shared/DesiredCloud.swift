@@ -1,5 +1,5 @@
-package import ClusterAPI
 // SPDX-License-Identifier: Apache-2.0
+package import ClusterAPI
 import Core
 
 /// All cloud resources that a cluster needs.

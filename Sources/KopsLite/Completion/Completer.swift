@@ -1,6 +1,6 @@
+// SPDX-License-Identifier: Apache-2.0
 import ArgumentParser
 import Core
-// SPDX-License-Identifier: Apache-2.0
 import NodeAPI
 
 /// Finds what the last word of a command line can become, by the parser's own description of the commands.

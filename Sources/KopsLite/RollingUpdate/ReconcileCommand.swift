@@ -41,7 +41,7 @@ struct ReconcileClusterCommand: ContextCommand {
 
     func run(in context: CommandContext) async throws {
         let context = try api.applied(to: context)
-        let repository = try target.repository(in: context)
+        let repository = yes ? try target.repository(in: context) : try await target.snapshot(in: context)
         let name = try target.name(in: context)
         var update = UpdateOptions()
         update.expectedPlan = approval.expectPlan

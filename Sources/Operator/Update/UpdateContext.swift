@@ -1,7 +1,7 @@
+// SPDX-License-Identifier: Apache-2.0
 import Clouds
 import ClusterAPI
 import ClusterState
-// SPDX-License-Identifier: Apache-2.0
 import Core
 import Foundation
 import Keys

@@ -14,7 +14,7 @@ import Testing
 
     @Test(arguments: [
         "validate cluster", "status", "update cluster", "revert 1", "rolling-update cluster", "get instances",
-        "get keypairs",
+        "get keypairs", "reconcile cluster",
     ])
     func nothingIsAskedForTwice(command: String) async throws {
         try await Bench.withOwnKeyring { bench in

@@ -1,8 +1,8 @@
+// SPDX-License-Identifier: Apache-2.0
+import ClusterAPI
 import Core
 import EtcdRecords
-// SPDX-License-Identifier: Apache-2.0
 import KubeAPI
-import NodeAPI
 import StateStore
 
 /// A view for a command that only looks, which asks a store for no object of a cluster twice.

@@ -1,5 +1,5 @@
-package import ClusterAPI
 // SPDX-License-Identifier: Apache-2.0
+package import ClusterAPI
 import Core
 package import FoundationEssentials
 package import StateStore

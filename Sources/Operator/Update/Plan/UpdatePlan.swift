@@ -1,8 +1,8 @@
+// SPDX-License-Identifier: Apache-2.0
 package import CloudObjects
 package import Clouds
 package import ClusterAPI
 import ClusterState
-// SPDX-License-Identifier: Apache-2.0
 package import Core
 import Machines
 import Rollout
