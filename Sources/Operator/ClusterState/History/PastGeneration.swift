@@ -99,7 +99,12 @@ package struct PastGeneration: Sendable {
             guard let published else { continue }
             discarded += ObjectDifference(from: [name: published], to: [name: object.bytes]).lines()
         }
-        let later = today.filter { declared[$0.key] == nil && !Self.isPublished($0.key, $0.value, in: history) }
+        func isTrusted(_ name: String, _ object: StoredObject) -> Bool {
+            !object.isRejected && !known.hasNewer(than: object, at: "\(cluster)/\(name)")
+        }
+        let later = today.filter { name, object in
+            declared[name] == nil && isTrusted(name, object) && !Self.isPublished(name, object, in: history)
+        }
         let rehearsal = Rehearsal(beside: repository)
         // Trying them one by one takes a time that grows with the square of their number.
         let allFit =
@@ -113,7 +118,7 @@ package struct PastGeneration: Sendable {
             }
             together[name] = object.bytes
             let fits = allFit ? true : await rehearsal.isValid(together, of: cluster)
-            if fits, !object.isRejected, !known.hasNewer(than: object, at: "\(cluster)/\(name)") {
+            if fits, isTrusted(name, object) {
                 if object.writtenAfter == history.first?.number { drafts[name] = object.version }
                 continue
             }
